@@ -1,8 +1,9 @@
 /** The directories of `src`. Each imports only from itself and from those before it. */
 const LAYERS = [
-  ...['base', 'inputs', 'action', 'toolchain', 'sandbox', 'protocols', 'cache'],
-  ...['scheduler/peers', 'scheduler/placing', 'shipping', 'worker'],
-  ...['calls', 'remote', 'privacy', 'executors', 'planning', 'verification'].map((name) => `execution/${name}`),
+  ...['base', 'inputs', 'action', 'toolchain', 'observer', 'sandbox', 'protocols', 'cache'],
+  ...['scheduler/peers', 'scheduler/placing', 'shipping'],
+  ...['execution/calls', 'execution/remote', 'contract', 'worker'],
+  ...['privacy', 'executors', 'planning', 'verification'].map((name) => `execution/${name}`),
   ...['agent', 'look-ahead/speculation', 'look-ahead/ahead', 'repeats', 'tools', 'status', 'node'],
 ]
 
@@ -34,6 +35,7 @@ export default {
     forbid('circular-import', {}, { circular: true }),
     // A machine's client and its worker serve different people, and meet only over the network.
     forbid('client-imports-worker', { path: within('execution', 'agent') }, { path: within('worker') }),
+    forbid('worker-imports-client', { path: within('worker') }, { path: within('execution') }),
     forbid('libp2p-outside-node', { pathNot: within('node') }, { path: '(^|node_modules/)(@?libp2p|@chainsafe|@multiformats)(/|$)' }),
     // All other code reaches a tool through the lists of definitions and of reasons.
     forbid('private-tool', { pathNot: [OF_A_TOOL, REGISTRY, REASONS] }, { path: TOOL }),

@@ -77,13 +77,13 @@ const NATIVE: readonly NativeProgram[] = [
   {
     name: 'observe',
     kind: 'program',
-    sources: (platform) => (platform === 'linux' ? ['src/tools/rustc/observer/{observe,system-calls}.c'] : []),
+    sources: (platform) => (platform === 'linux' ? ['src/observer/{observe,system-calls}.c'] : []),
     without: 'Rust programs and crates that load macros are then not cached',
   },
   {
     name: 'observe.so',
     kind: 'library',
-    sources: (platform) => (platform === 'linux' ? ['src/tools/rustc/observer/library-calls.c'] : []),
+    sources: (platform) => (platform === 'linux' ? ['src/observer/library-calls.c'] : []),
     // Like follow.so, it has to load with the C library of any toolchain.
     flags: ['-nostdlib', '-fno-stack-protector', '-U_FORTIFY_SOURCE'],
     without: 'Rust programs and crates that load macros are then not cached',

@@ -1,8 +1,8 @@
 import type { TreeFile } from '../action/input-tree.ts'
 import type { ActionKey } from '../cache/digest.ts'
+import type { CallFiles } from '../contract/tool.ts'
 import type { JobPlace } from '../execution/calls/job-log.ts'
 import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
-import type { CallFiles } from '../execution/planning/tool.ts'
 import type { ToolchainId } from '../toolchain/toolchain.ts'
 
 /** A build's compile whose inputs are all known, after its launcher has exited. */

@@ -1,7 +1,7 @@
+import type { Finished } from '../contract/action.ts'
+import type { Planned, Untouched } from '../contract/tool.ts'
 import type { Call } from '../execution/calls/call.ts'
 import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
-import type { Finished } from '../execution/executors/action.ts'
-import type { Planned, Untouched } from '../execution/planning/tool.ts'
 import type { Dependencies } from '../inputs/dependencies.ts'
 
 /** A call that is not private, after its launcher has exited. */

@@ -1,7 +1,7 @@
 import { DEFAULT_TOOL, TOOL_NAMES, type ToolName, toolOf } from '../base/programs/tool-names.ts'
+import type { Described } from '../contract/tool.ts'
 import type { Call } from '../execution/calls/call.ts'
 import type { NamedPathsOf } from '../execution/calls/named-paths.ts'
-import type { Described } from '../execution/planning/tool.ts'
 import type { ToolchainKind } from '../toolchain/toolchain-kind.ts'
 import { CC } from './cc/definition.ts'
 import { CLANG_TIDY } from './clang-tidy/definition.ts'

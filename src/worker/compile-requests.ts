@@ -3,6 +3,7 @@ import type { ByteBudget } from '../base/async/byte-budget.ts'
 import type { Clock } from '../base/clock.ts'
 import type { SyncFiles } from '../base/files/sync-files.ts'
 import { toolOf } from '../base/programs/tool-names.ts'
+import type { RequestedTree, RunnableToolchain } from '../contract/worker-rules.ts'
 import type { PathTable } from '../inputs/path-table.ts'
 import {
   COMPILE_PROTOCOL,
@@ -22,7 +23,6 @@ import { findRunnable, type RunnableToolchainComponents } from './runnable-toolc
 import { sharedEntries } from './shared-entries.ts'
 import { type Contents, TreeIntake } from './tree-intake.ts'
 import type { WorkerCache } from './worker-cache.ts'
-import type { RequestedTree, RunnableToolchain } from './worker-rules.ts'
 import { type RequestHandler, refused, type WorkRequest } from './worker-tool.ts'
 
 export interface CompileRequestsComponents extends Omit<RunnableToolchainComponents, 'own'> {

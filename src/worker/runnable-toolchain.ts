@@ -2,13 +2,13 @@ import { realpathSync } from 'node:fs'
 import type { CompilerRunner } from '../action/runner.ts'
 import { toolchainFolder } from '../action/shown-paths.ts'
 import { ifThere } from '../base/files/if-there.ts'
+import type { RunnableToolchain, WorkerRules } from '../contract/worker-rules.ts'
 import type { CompileRequest, WorkerRefusal } from '../protocols/compile.ts'
 import type { ShippedToolchains } from '../shipping/shipped-toolchains.ts'
 import type { AnyToolchain, ToolchainId } from '../toolchain/toolchain.ts'
 import { isNameOf } from '../toolchain/toolchain-driver.ts'
 import type { OwnFiles } from './own-files.ts'
 import type { WorkerHealth } from './worker-health.ts'
-import type { RunnableToolchain, WorkerRules } from './worker-rules.ts'
 
 export interface RunnableToolchainComponents {
   readonly rulesOf: (driver: string) => WorkerRules

@@ -13,12 +13,12 @@ import type { Claims } from '../cache/mesh/claims.ts'
 import { type Member, replicas } from '../cache/mesh/rendezvous.ts'
 import { NOT_SHARED } from '../cache/sharing.ts'
 import { diagnosticsIn, withDiagnosticsIn } from '../cache/stored-diagnostics.ts'
+import type { WorkerRules } from '../contract/worker-rules.ts'
 import type { CacheMode, CompileRequest } from '../protocols/compile.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { Producer } from '../protocols/producer.ts'
 import type { ReceivedTree } from '../protocols/tree-dictionary.ts'
 import { isDamaged } from '../toolchain/formats/outputs.ts'
-import type { WorkerRules } from './worker-rules.ts'
 
 export interface WorkerCacheComponents {
   readonly clock: Clock

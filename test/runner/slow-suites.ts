@@ -24,7 +24,7 @@ export const SLOW_SUITES: readonly SlowSuite[] = [
   },
   { name: 'Wine', tests: integration('windows/'), code: /windows/ },
   { name: 'CUDA', tests: integration('nvcc/'), code: /nvcc|cuda/ },
-  { name: 'Rust', tests: integration('rust/'), code: /\b(rustc?|cargo)\b/ },
+  { name: 'Rust', tests: integration('rust/'), code: /\b(rustc?|cargo|observer)\b/ },
   { name: 'clang-tidy', tests: integration('clang-tidy/'), code: /clang-tidy/ },
   {
     name: 'storage',

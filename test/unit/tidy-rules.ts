@@ -56,14 +56,14 @@ export const optionsOnlyInTools: Rule = ({ path, text }) =>
     : []
 
 /** The code that plans calls. Workers and shipping serve peers. */
-const PLANNING = /^src\/(?:action|toolchain|tools|execution\/planning)\/(?!(?:.*\/)?(?:worker|shipping)\/)/
+const PLANNING = /^src\/(?:action|observer|toolchain|tools|execution\/planning)\/(?!(?:.*\/)?(?:worker|shipping)\/)/
 /** `node:fs/promises` is left to scratch files and probes: a plan that waits for it is never recorded. */
 const UNNOTED_READ =
   /\b(?:(?:access|exists|[fl]?stat|glob|open|opendir|read|readdir|readFile|readlink|realpath)Sync|systemSyncFiles|treeFiles|process\.env)\b|\/(?:file-head|names-in)\.ts|(?:\* as \w+|import \w+) from 'node:fs'/
 
 /** Files and directories there that may read in other ways, and why no plan depends on that. */
 export const READ_EXCEPTIONS: Readonly<Record<string, string>> = {
-  'src/execution/planning/tool.ts': 'passes the file system on to the checks after a run',
+  'src/execution/planning/components.ts': 'passes the file system on to the checks after a run',
   'src/toolchain/toolchain-registry.ts': "searches the node's own PATH, and makes a table where there is no node",
   'src/tools/cc/client.ts': "warms up the compilers in the node's own PATH",
   'src/tools/cc/compatible/start-qualification.ts': "probes compilers in the node's own environment",

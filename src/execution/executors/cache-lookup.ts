@@ -6,8 +6,8 @@ import { findManifest, type Manifests } from '../../cache/manifests.ts'
 import type { MissReason } from '../../cache/miss-reason.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import { diagnosticsIn } from '../../cache/stored-diagnostics.ts'
+import type { ActionIdentity, Alternative, Job } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { ActionIdentity, Alternative, Job } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
 
 /** A stored result, with the paths and the diagnostics of this call. Whoever gets it releases `result.stored`. */

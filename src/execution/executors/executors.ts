@@ -1,4 +1,4 @@
-import type { Executor } from './action.ts'
+import type { Executor } from '../../contract/action.ts'
 import { cachingExecutor } from './caching-executor.ts'
 import type { ExecutorComponents } from './components.ts'
 import { fallbackExecutor } from './fallback-executor.ts'

@@ -1,8 +1,8 @@
 import type { LocalReason } from '../../action/local-reason.ts'
 import { LOCAL_CAUSES } from '../../action/local-reason.ts'
 import { untilAborted } from '../../base/async/until-aborted.ts'
+import type { Declined, Executor, Finished, Job, Outcome, Produced } from '../../contract/action.ts'
 import { announcedPlace, type JobPlace } from '../calls/job-log.ts'
-import type { Declined, Executor, Finished, Job, Outcome, Produced } from './action.ts'
 import type { PeerFailures } from './peer-failures.ts'
 
 /** The place of a job whose result came from `startedLocally`. */

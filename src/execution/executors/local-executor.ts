@@ -6,12 +6,20 @@ import { STDOUT_NAME } from '../../base/paths/file-name.ts'
 import { toolOf } from '../../base/programs/tool-names.ts'
 import { withStdoutAsOutput } from '../../cache/compile-result.ts'
 import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
+import type {
+  CapturedEnd,
+  Executor,
+  Finished,
+  Job,
+  PreparedRun,
+  PrepareLocalRun,
+  Writing,
+} from '../../contract/action.ts'
 import type { LauncherCall } from '../calls/call.ts'
 import { type LauncherConnection, printAll } from '../calls/launcher-connection.ts'
 import { slotFor } from '../calls/suspension.ts'
-import type { CapturedEnd, Executor, Finished, Job, PreparedRun, PrepareLocalRun } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
-import { reserveForOutputs, type Writing, watchOutputs } from './pending-outputs.ts'
+import { reserveForOutputs, watchOutputs } from './pending-outputs.ts'
 
 /** Has the launcher run the user's own compiler, and captures the result if it may be stored. */
 export function localExecutor(components: ExecutorComponents): Executor {

@@ -1,5 +1,5 @@
 import type { ResultMemory } from '../../cache/result-memory.ts'
-import type { Executor } from './action.ts'
+import type { Executor } from '../../contract/action.ts'
 
 /** Lets a job reserve memory for its new result, and releases that once the result is delivered and stored. */
 export function memoryExecutor(memory: ResultMemory, inner: Executor): Executor {

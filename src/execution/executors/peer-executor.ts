@@ -1,11 +1,11 @@
 import assert from 'node:assert'
 import { DeadlineError, withDeadline } from '../../base/async/deadline.ts'
 import { messageOf } from '../../base/errors.ts'
+import type { Declined, Executor, Job } from '../../contract/action.ts'
 import { CompileCodecError } from '../../protocols/compile-codec.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { RemoteError, type RemoteResult } from '../remote/remote-result.ts'
 import type { Shipment } from '../remote/shipment.ts'
-import type { Declined, Executor, Job } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
 
 /** Sends a job to the peer of its lease, once, and learns from the answer what the peer and the action are like. */

@@ -4,9 +4,9 @@ import { statStamp } from '../../base/files/file-stamp.ts'
 import type { SyncFiles } from '../../base/files/sync-files.ts'
 import type { Logger } from '../../base/log.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
+import type { Job } from '../../contract/action.ts'
 import type { NamedPathsOf } from '../calls/named-paths.ts'
 import type { RemoteResult } from '../remote/remote-result.ts'
-import type { Job } from './action.ts'
 
 export interface PeerFailuresComponents {
   readonly log: Logger

@@ -1,8 +1,8 @@
 import { extname } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { AgingMap } from '../../base/collections/aging-map.ts'
+import type { Action } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { Action } from './action.ts'
 
 /** A refusal may have been about one source only, and a peer's compilers may change. */
 export const REFUSAL_REMEMBERED_MS = 60_000

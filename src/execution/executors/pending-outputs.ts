@@ -3,14 +3,7 @@ import { isSettled, TIMESTAMP_GRANULE_MS } from '../../base/files/settled.ts'
 import { type FileStat, isSameStat, type SyncFiles } from '../../base/files/sync-files.ts'
 import { OUTPUT_MAX_BYTES } from '../../base/limits/limits.ts'
 import { baseName, inFolder, STDOUT_NAME } from '../../base/paths/file-name.ts'
-import type { ReserveMemory } from '../remote/remote-result.ts'
-
-/** A call's claim on its outputs, from before it writes them until it has ended. */
-export interface Writing {
-  /** Reads the outputs. Undefined if another call may have written one of them, so that the file may not be this call's. */
-  unlessShared<T>(read: () => T): T | undefined
-  end(): void
-}
+import type { OutputMemory, Writing } from '../../contract/action.ts'
 
 interface Writer {
   shared: boolean
@@ -113,12 +106,6 @@ export function watchOutputs(
     }
     return written
   }
-}
-
-/** A job's access to the node's memory for results. */
-export interface OutputMemory {
-  fits(bytes: number): boolean
-  readonly reserve: ReserveMemory
 }
 
 /** Waits for the memory to read a finished call's outputs. False if they are too large, or have changed meanwhile. */

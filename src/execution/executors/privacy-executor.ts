@@ -1,11 +1,11 @@
 import { Tree } from '../../action/tree.ts'
 import { loaded } from '../../base/data/content.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
+import type { CachePolicy, Executor, Job, RemotePlan } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { nativePath } from '../privacy/call-inputs.ts'
 import type { Destinations } from '../privacy/destinations.ts'
 import { isSourceName, type SourceRecords } from '../privacy/source-records.ts'
-import type { CachePolicy, Executor, Job, RemotePlan } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
 import { onlyLocal } from './fallback-executor.ts'
 

@@ -3,11 +3,11 @@ import { LOCAL_CAUSES } from '../../action/local-reason.ts'
 import { pause } from '../../base/async/repeat.ts'
 import { lazy } from '../../base/collections/memoize.ts'
 import { ANNOUNCE_INTERVAL_MS, ATTEMPTS_MAX, PROGRAM_BUSY_PAUSE_MS } from '../../base/limits/limits.ts'
+import type { Declined, Executor, Job } from '../../contract/action.ts'
 import type { WorkerRefusal } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { DispatchJob } from '../../scheduler/placing/dispatcher.ts'
 import { releasedOnSuspension } from '../calls/suspension.ts'
-import type { Declined, Executor, Job } from './action.ts'
 import type { ExecutorComponents } from './components.ts'
 
 /** Leases a slot on a peer and has `inner` run the job there. When that peer fails, it tries another. */

@@ -2,9 +2,9 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
+import type { Job, Produced } from '../../contract/action.ts'
 import { defectiveOutput } from '../../toolchain/formats/outputs.ts'
-import type { Job, Produced } from '../executors/action.ts'
-import type { ToolComponents } from './tool.ts'
+import type { ToolComponents } from './components.ts'
 
 /**
  * Compiles without a launcher. The local compiler reads the user's files, and writes to a temporary directory. Undefined if

@@ -3,9 +3,9 @@ import { bytesOf, type Content, isInStore, loaded } from '../../base/data/conten
 import { messageOf } from '../../base/errors.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { STDOUT_NAME } from '../../base/paths/file-name.ts'
+import type { DiagnosticsReader, Produced } from '../../contract/action.ts'
 import { type LauncherConnection, printAll } from '../calls/launcher-connection.ts'
-import type { DiagnosticsReader, Produced } from '../executors/action.ts'
-import type { ToolComponents } from './tool.ts'
+import type { ToolComponents } from './components.ts'
 
 type Output = readonly [path: string, content: Content]
 

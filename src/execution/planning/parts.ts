@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events'
+import type { RunPart, Split, Tool } from '../../contract/tool.ts'
 import { BufferedLauncher, type BufferedResult } from '../calls/buffered-launcher.ts'
 import type { LauncherCall, LocalLimit } from '../calls/call.ts'
 import type { ChildResult, LauncherConnection } from '../calls/launcher-connection.ts'
 import { Lanes } from './lanes.ts'
-import type { RunPart, Split, Tool } from './tool.ts'
 
 /** One of several command lines that together do the same as a call. */
 export interface Part {

@@ -1,8 +1,8 @@
 import { COMPILE_CPU_MAX_SECONDS } from '../../base/limits/limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
+import type { Planned, Untouched } from '../../contract/tool.ts'
 import type { JobCosts } from '../../scheduler/placing/job-costs.ts'
 import type { Call } from '../calls/call.ts'
-import type { Planned, Untouched } from './tool.ts'
 
 /** The CPU time that a call would have taken on this machine. Light calls are not measured, and count as free. */
 export function sparedMs(

@@ -1,7 +1,7 @@
 import type { CompileResult } from '../../cache/compile-result.ts'
+import type { Job } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Dispatcher } from '../../scheduler/placing/dispatcher.ts'
-import type { Job } from '../executors/action.ts'
 import type { ExecutorComponents } from '../executors/components.ts'
 import { peerExecutor } from '../executors/peer-executor.ts'
 import { overdueMs } from '../executors/race.ts'

@@ -1,6 +1,6 @@
 import type { CompileResult } from '../../cache/compile-result.ts'
+import type { Comparison } from '../../contract/action.ts'
 import { objectDigest } from '../../toolchain/formats/object-formats.ts'
-import type { Comparison } from '../executors/action.ts'
 
 /** A digest of the outputs whose bytes are promised to be equal on every machine. */
 export function outputsDigest(

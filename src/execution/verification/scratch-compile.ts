@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
 import { killGroup } from '../../base/system/child-processes.ts'
 import { lowerPriority } from '../../base/system/lower-priority.ts'
+import type { Redirected } from '../../contract/action.ts'
 import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
-import type { Redirected } from '../executors/action.ts'
 
 export interface ScratchCommand {
   readonly compiler: string

@@ -5,9 +5,9 @@ import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import { withDiagnosticsIn } from '../../cache/stored-diagnostics.ts'
+import type { Job } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { DistrustedPeers } from '../../scheduler/peers/distrusted-peers.ts'
-import type { Job } from '../executors/action.ts'
 import type { SamplingLedger } from './sampling-ledger.ts'
 
 /** The machine that ran the compiler. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert'
-import type { Executor, Outcome } from '../../execution/executors/action.ts'
+import type { Executor, Outcome } from '../../contract/action.ts'
 import { compileInPlace } from '../../execution/planning/compile-in-place.ts'
-import type { ToolComponents } from '../../execution/planning/tool.ts'
+import type { ToolComponents } from '../../execution/planning/components.ts'
 import type { LentSlots } from '../../worker/lent-slots.ts'
 
 export type InPlaceComponents = Pick<ToolComponents, 'runInNode' | 'temporaryFolder'> & {

@@ -1,7 +1,7 @@
 import { inFolder } from '../../base/paths/file-name.ts'
 import { isProcessPath } from '../../base/paths/process-path.ts'
+import type { Job } from '../../contract/action.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
-import type { Job } from '../../execution/executors/action.ts'
 import type { ExecutorComponents } from '../../execution/executors/components.ts'
 import type { DispatchJob } from '../../scheduler/placing/dispatcher.ts'
 import type { CompileSize } from '../../scheduler/placing/job-costs.ts'

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path'
 import { slashed } from '../../base/paths/file-name.ts'
 import { programName } from '../../base/programs/program-name.ts'
-import type { Series } from '../../execution/planning/tool.ts'
+import type { Series } from '../../contract/tool.ts'
 import { withAncestors } from '../../execution/privacy/marker.ts'
 import {
   type BuildFileAccess,

@@ -1,8 +1,8 @@
 import { formatName } from '../../action/diagnostic-format.ts'
 import { momentOf } from '../../cache/cacheable.ts'
-import type { Job, Produced } from '../../execution/executors/action.ts'
+import type { Job, Produced } from '../../contract/action.ts'
+import type { Planned } from '../../contract/tool.ts'
 import type { ExecutorComponents } from '../../execution/executors/components.ts'
-import type { Planned } from '../../execution/planning/tool.ts'
 import type { Candidate } from './candidate.ts'
 
 export type LocalGuessComponents = ExecutorComponents & {

@@ -1,6 +1,6 @@
 import { added, fields, text } from '../../base/data/shape.ts'
+import type { Tool } from '../../contract/tool.ts'
 import type { Call } from '../../execution/calls/call.ts'
-import type { Tool } from '../../execution/planning/tool.ts'
 import { disk } from '../../inputs/reads.ts'
 import { isScanDeps } from '../../toolchain/compiler-names.ts'
 import { readTarget, TARGET_VARIABLE } from '../../toolchain/targets.ts'

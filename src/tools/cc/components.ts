@@ -1,5 +1,5 @@
 import type { LookupThrottle } from '../../execution/executors/lookup-throttle.ts'
-import type { ToolComponents } from '../../execution/planning/tool.ts'
+import type { ToolComponents } from '../../execution/planning/components.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
 import type { FileReader } from './calls/local-files.ts'

@@ -1,7 +1,7 @@
 import type { RunRequest, RunResult } from '../../action/runner.ts'
 import { STDOUT_NAME } from '../../base/paths/file-name.ts'
+import type { RunnableToolchain, WorkerRules } from '../../contract/worker-rules.ts'
 import type { CompileRequest, WorkerRefusal } from '../../protocols/compile.ts'
-import type { RunnableToolchain, WorkerRules } from '../../worker/worker-rules.ts'
 import { refused } from '../../worker/worker-tool.ts'
 import { isShippedVariable } from '../cc/calls/environment.ts'
 import { NO_FILES } from '../cc/calls/local-files.ts'

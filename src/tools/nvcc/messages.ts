@@ -1,5 +1,5 @@
+import type { DiagnosticsReader } from '../../contract/action.ts'
 import type { Call } from '../../execution/calls/call.ts'
-import type { DiagnosticsReader } from '../../execution/executors/action.ts'
 import { VERBATIM_READER } from '../../execution/planning/delivery.ts'
 import { isEnglishLocale } from '../cc/diagnostics/message-locale.ts'
 

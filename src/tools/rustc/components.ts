@@ -1,9 +1,9 @@
 import { AgingMap } from '../../base/collections/aging-map.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { ExecutorComponents } from '../../execution/executors/components.ts'
-import type { ToolComponents } from '../../execution/planning/tool.ts'
+import type { ToolComponents } from '../../execution/planning/components.ts'
+import { observerBeside } from '../../observer/observer-program.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
-import { observerBeside } from '../shared/observer-program.ts'
 import { nativeProcessor } from './native-processor.ts'
 
 /** What the tool for Rust uses of a node. */

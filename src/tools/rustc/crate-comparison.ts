@@ -1,5 +1,5 @@
 import { bytesOf } from '../../base/data/content.ts'
-import type { Comparison } from '../../execution/executors/action.ts'
+import type { Comparison } from '../../contract/action.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { withFolders } from './crate-folders.ts'

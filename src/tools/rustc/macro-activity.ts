@@ -1,6 +1,6 @@
 import { basename, posix } from 'node:path'
 import { TRAPS_VARIABLE } from '../../base/launcher/launcher-constants.ts'
-import type { Access, ObserverLog, Report } from '../shared/observer-log.ts'
+import type { Access, ObserverLog, Report } from '../../observer/observer-log.ts'
 import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
 import type { CrateInput } from './crate-key.ts'

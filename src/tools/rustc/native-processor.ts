@@ -1,7 +1,7 @@
 import { rm, writeFile } from 'node:fs/promises'
 import { asBuffer } from '../../base/data/bytes.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
-import type { ToolComponents } from '../../execution/planning/tool.ts'
+import type { ToolComponents } from '../../execution/planning/components.ts'
 
 /**
  * The processor and the features that `-C target-cpu=native` selects. It has a function compiled, because `--print` shows only

@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ifThere } from '../../base/files/if-there.ts'
+import { parseLog } from '../../observer/observer-log.ts'
+import { observerBeside } from '../../observer/observer-program.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { findInPath } from '../../toolchain/toolchain-driver.ts'
 import type { ToolCheck } from '../definition.ts'
-import { parseLog } from '../shared/observer-log.ts'
-import { observerBeside } from '../shared/observer-program.ts'
 
 const LOSS = 'Rust programs and crates that load macros are not cached'
 const RUN_MAX_MS = 10_000

@@ -1,6 +1,6 @@
 import { isNormalPath } from '../../base/paths/normal-path.ts'
+import type { RunnableToolchain } from '../../contract/worker-rules.ts'
 import { disk } from '../../inputs/reads.ts'
-import type { RunnableToolchain } from '../../worker/worker-rules.ts'
 import { sourceMarker, sysrootOf } from './rustc-identity.ts'
 
 /**

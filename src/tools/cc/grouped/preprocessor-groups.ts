@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
 import { messageOf } from '../../../base/errors.ts'
-import type { ToolComponents } from '../../../execution/planning/tool.ts'
+import type { ToolComponents } from '../../../execution/planning/components.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
 import { type GroupCommand, type GroupSource, groupCommand, type SharedCommand } from './group-command.ts'
 import { runGroup, type SourceResult, type SourceText } from './run-group.ts'

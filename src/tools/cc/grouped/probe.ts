@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { makeFolder } from '../../../base/files/make-folder.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
-import type { ToolComponents } from '../../../execution/planning/tool.ts'
+import type { ToolComponents } from '../../../execution/planning/components.ts'
 import { groupCommand, type SharedCommand } from './group-command.ts'
 import { differenceOf, runGroup, type SourceResult } from './run-group.ts'
 

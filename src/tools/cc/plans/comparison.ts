@@ -1,5 +1,5 @@
 import { oncePerObject } from '../../../base/collections/memoize.ts'
-import type { Comparison, Redirected } from '../../../execution/executors/action.ts'
+import type { Comparison, Redirected } from '../../../contract/action.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ClassifiedOption, CompileInvocation } from '../calls/invocation.ts'

@@ -1,10 +1,10 @@
 import { LAUNCHER_FILES_MAX } from '../../../base/limits/limits.ts'
+import type { Split } from '../../../contract/tool.ts'
 import { BufferedLauncher, type BufferedResult, replay } from '../../../execution/calls/buffered-launcher.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import type { LauncherConnection } from '../../../execution/calls/launcher-connection.ts'
 import { leaveToCompiler } from '../../../execution/planning/delivery.ts'
 import { runParts, splitInto } from '../../../execution/planning/parts.ts'
-import type { Split } from '../../../execution/planning/tool.ts'
 import type { SeparateCalls } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
 

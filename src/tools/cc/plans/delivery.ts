@@ -1,6 +1,6 @@
+import type { Plan, Produced } from '../../../contract/action.ts'
 import { type LauncherConnection, printAll } from '../../../execution/calls/launcher-connection.ts'
 import { slotFor } from '../../../execution/calls/suspension.ts'
-import type { Plan, Produced } from '../../../execution/executors/action.ts'
 import { writeFiles } from '../../../execution/planning/delivery.ts'
 import { KEEPS_RIGHTS, KEEPS_RIGHTS_IF_EMPTY } from '../../../protocols/launcher-messages.ts'
 import { isClangInterface } from '../../../toolchain/formats/outputs.ts'

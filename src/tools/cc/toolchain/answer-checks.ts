@@ -10,8 +10,8 @@ import { noting, unnoted } from '../../../inputs/dependencies.ts'
 import type { NodeState } from '../../../inputs/node-state.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { disk } from '../../../inputs/reads.ts'
+import { type Access, parseLog } from '../../../observer/observer-log.ts'
 import type { QueryInit, ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
-import { type Access, parseLog } from '../../shared/observer-log.ts'
 import { installationAccesses, isAsProbed, probedPaths } from './probed-paths.ts'
 
 // A driver looks around its machine before it answers: for other versions of gcc, for C++ libraries, for SDKs. It does not

@@ -5,9 +5,9 @@ import { folderOf } from '../../../base/paths/file-name.ts'
 import type { Observation } from '../../../inputs/dependencies.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { Reads } from '../../../inputs/reads.ts'
+import type { Access } from '../../../observer/observer-log.ts'
 import { isScratchPath } from '../../../toolchain/scratch-folder.ts'
 import type { QueryInit } from '../../../toolchain/toolchain-process.ts'
-import type { Access } from '../../shared/observer-log.ts'
 import { foldersAround } from '../includes/search-path-dependencies.ts'
 
 /** What a driver found at one path while it answered a query. */

@@ -1,8 +1,8 @@
 import type { TreeFile } from '../../../action/input-tree.ts'
+import type { RequestedTree } from '../../../contract/worker-rules.ts'
 import type { CompileRequest, WorkerRefusal } from '../../../protocols/compile.ts'
 import { isCxxDriver } from '../../../toolchain/compiler-names.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import type { RequestedTree } from '../../../worker/worker-rules.ts'
 import { gccMarkerFile } from './gcc-markers.ts'
 
 /**

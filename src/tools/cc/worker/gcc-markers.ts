@@ -1,5 +1,5 @@
+import type { RunnableToolchain, WorkerRules } from '../../../contract/worker-rules.ts'
 import { gccTarget } from '../../../toolchain/gcc-installation.ts'
-import type { RunnableToolchain, WorkerRules } from '../../../worker/worker-rules.ts'
 
 /** To accept a gcc installation that this machine lacks, clang needs only one file of it to exist. This adds those files. */
 export function withGccMarkers(run: WorkerRules['run']): WorkerRules['run'] {

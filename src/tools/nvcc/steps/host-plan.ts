@@ -1,7 +1,7 @@
 import { subjectOf } from '../../../base/programs/tool-names.ts'
+import type { Planned } from '../../../contract/tool.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import { PendingOutputs } from '../../../execution/executors/pending-outputs.ts'
-import type { Planned } from '../../../execution/planning/tool.ts'
 import type { CcComponents } from '../../cc/components.ts'
 import { compilerTool } from '../../cc/plans/compiler-tool.ts'
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { WorkerRules } from '../../../worker/worker-rules.ts'
+import type { WorkerRules } from '../../../contract/worker-rules.ts'
 import { refused } from '../../../worker/worker-tool.ts'
 import { partOf } from '../toolkit.ts'
 import { parseDeviceStep } from './device-step.ts'

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { SyncFiles } from '../../../../src/base/files/sync-files.ts'
+import type { RunnableToolchain } from '../../../../src/contract/worker-rules.ts'
 import type { CompileRequest } from '../../../../src/protocols/compile.ts'
 import { parseDeviceStep } from '../../../../src/tools/nvcc/steps/device-step.ts'
 import { NVCC_RULES } from '../../../../src/tools/nvcc/steps/step-rules.ts'
-import type { RunnableToolchain } from '../../../../src/worker/worker-rules.ts'
 import { SimRandom } from '../../../sim/random.ts'
 
 const PTXAS = 'ptxas -arch=sm_80 -m64 /tmp/a.ptx -o /tmp/a.cubin'.split(' ')

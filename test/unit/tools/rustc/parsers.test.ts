@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { parseLog } from '../../../../src/observer/observer-log.ts'
 import { crateFolders, targetFolderOf } from '../../../../src/tools/rustc/crate-folders.ts'
 import { decodeInputs } from '../../../../src/tools/rustc/crate-key.ts'
 import { parseDepInfo } from '../../../../src/tools/rustc/dep-info.ts'
 import { readMacroLibrary } from '../../../../src/tools/rustc/macro-library.ts'
 import { parseRustcCommand, splitOptions } from '../../../../src/tools/rustc/rustc-command.ts'
 import { RUSTC_RULES } from '../../../../src/tools/rustc/rustc-rules.ts'
-import { parseLog } from '../../../../src/tools/shared/observer-log.ts'
 import { seededBuffer, seededBytes } from '../../launcher/seeded-bytes.ts'
 
 const CALL = '--crate-name a src/lib.rs --error-format=json --json=artifacts --out-dir /t -C extra-filename=-1'

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RunRequest } from '../../../../../src/action/runner.ts'
 import { sha256 } from '../../../../../src/base/data/digest.ts'
+import type { RunnableToolchain } from '../../../../../src/contract/worker-rules.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { decisionIn } from '../../../../../src/tools/cc/toolchain/driver-decision.ts'
 import { CONFIRMED_MS, ccRules } from '../../../../../src/tools/cc/worker/compile-rules.ts'
-import type { RunnableToolchain } from '../../../../../src/worker/worker-rules.ts'
 
 const ON_CLIENT =
   ' "/opt/clang" "-cc1" "-isysroot" "pi" "-internal-isystem" "pi/include" "-target-feature" "+outline-atomics"'

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path'
-import { disk } from '../../inputs/reads.ts'
+import { disk } from '../inputs/reads.ts'
 
 /** The directory of the observer; undefined where there is none. */
 export function observerBeside(launcherPath: string | undefined): string | undefined {

@@ -1,5 +1,5 @@
-import { asBuffer } from '../../base/data/bytes.ts'
-import { inFolder } from '../../base/paths/file-name.ts'
+import { asBuffer } from '../base/data/bytes.ts'
+import { inFolder } from '../base/paths/file-name.ts'
 
 // Each record of the observer's log is two letters and a text, ended by NUL. Mirrored in observer/system-calls.c.
 

@@ -1,15 +1,8 @@
-import type { LocalReason } from '../../action/local-reason.ts'
-import type { Random } from '../../base/random.ts'
-import type { InputCheckComponents } from '../../cache/inputs/input-check.ts'
-import type { ReasonWithCause, Uncached } from '../../cache/uncached.ts'
-import type { PathTable } from '../../inputs/path-table.ts'
-import type { KnownPeer } from '../../scheduler/peers/peer-table.ts'
-import type { ToolchainsInUse } from '../../shipping/toolchains-in-use.ts'
-import type { Call, LauncherCall } from '../calls/call.ts'
-import type { ChildResult, LauncherConnection } from '../calls/launcher-connection.ts'
-import type { Outcome, Plan, PrepareLocalRun } from '../executors/action.ts'
-import type { ExecutorComponents } from '../executors/components.ts'
-import type { RunInNode } from './run-in-node.ts'
+import type { LocalReason } from '../action/local-reason.ts'
+import type { ReasonWithCause, Uncached } from '../cache/uncached.ts'
+import type { Call, LauncherCall } from '../execution/calls/call.ts'
+import type { ChildResult, LauncherConnection } from '../execution/calls/launcher-connection.ts'
+import type { Outcome, Plan, PrepareLocalRun } from './action.ts'
 
 /** Understands the calls of one kind of program. On a worker, its `WorkerRules` validate the actions. */
 export interface Tool {
@@ -112,37 +105,3 @@ export interface Split {
 
 /** Plans and runs the command line of `part.launcher`, and ends that launcher. Without `plan`, it is planned like any call. */
 export type RunPart = (part: LauncherCall, plan?: Tool['plan']) => Promise<void>
-
-/** What the tools use of a node. */
-export interface ToolComponents
-  extends Pick<
-      ExecutorComponents,
-      | 'clock'
-      | 'log'
-      | 'localSlots'
-      | 'lightSlots'
-      | 'pendingOutputs'
-      | 'treeFiles'
-      | 'nameOf'
-      | 'privacy'
-      | 'cacheRules'
-    >,
-    Pick<InputCheckComponents, 'folderEvents'> {
-  /** All planning reads files through it. */
-  readonly table: PathTable
-  readonly random: Random
-  /** The node's view of the file system. A launcher in a container or a sandbox has another. */
-  readonly fileView: string
-  readonly temporaryFolder: string
-  readonly runInNode: RunInNode
-
-  /** The peers in the mesh, including those that are silent for the moment. */
-  readonly peers: () => readonly KnownPeer[]
-  /** Undefined unless this node ships its compilers to workers. */
-  readonly toolchainsInUse?: Pick<ToolchainsInUse, 'note'> | undefined
-}
-
-/** What the scheduler needs to plan calls. */
-export interface PlanningComponents extends ToolComponents {
-  toolFor(call: Call): Tool
-}

@@ -1,7 +1,7 @@
 /*
  * `observe LOG LIBRARY PROGRAM ARG...` becomes PROGRAM, with LIBRARY preloaded unless that is empty. A separate process
  * records what the program and its descendants ask of the system. If it cannot, the program runs all the same.
- * src/tools/shared/observer-log.ts describes the log.
+ * src/observer/observer-log.ts describes the log.
  */
 #define _GNU_SOURCE
 #include <dirent.h>

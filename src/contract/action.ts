@@ -1,27 +1,26 @@
-import type { DiagnosticsFormat } from '../../action/diagnostic-format.ts'
-import type { LocalReason } from '../../action/local-reason.ts'
-import type { OnEarlyOutput } from '../../action/runner.ts'
-import type { Slot } from '../../base/async/slots.ts'
-import type { Moment } from '../../cache/cacheable.ts'
-import type { CompileResult } from '../../cache/compile-result.ts'
-import type { ActionKey } from '../../cache/digest.ts'
-import type { Lookup } from '../../cache/lookup.ts'
-import type { Manifest, Manifests, RecentManifests } from '../../cache/manifests.ts'
-import type { ActionFacts, MissReason } from '../../cache/miss-reason.ts'
-import type { BuildStep } from '../../cache/previous-actions.ts'
-import type { Sharing } from '../../cache/sharing.ts'
-import type { Uncached } from '../../cache/uncached.ts'
-import type { PeerId } from '../../protocols/mesh.ts'
-import type { DispatchJob, Lease } from '../../scheduler/placing/dispatcher.ts'
-import type { CompileSize } from '../../scheduler/placing/job-costs.ts'
-import type { ExpectedOutput } from '../../toolchain/formats/outputs.ts'
-import type { ToolchainId } from '../../toolchain/toolchain.ts'
-import type { Call } from '../calls/call.ts'
-import type { JobPlace, MadeBy } from '../calls/job-log.ts'
-import type { LauncherConnection } from '../calls/launcher-connection.ts'
-import type { RemoteResult } from '../remote/remote-result.ts'
-import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
-import type { OutputMemory, Writing } from './pending-outputs.ts'
+import type { DiagnosticsFormat } from '../action/diagnostic-format.ts'
+import type { LocalReason } from '../action/local-reason.ts'
+import type { OnEarlyOutput } from '../action/runner.ts'
+import type { Slot } from '../base/async/slots.ts'
+import type { Moment } from '../cache/cacheable.ts'
+import type { CompileResult } from '../cache/compile-result.ts'
+import type { ActionKey } from '../cache/digest.ts'
+import type { Lookup } from '../cache/lookup.ts'
+import type { Manifest, Manifests, RecentManifests } from '../cache/manifests.ts'
+import type { ActionFacts, MissReason } from '../cache/miss-reason.ts'
+import type { BuildStep } from '../cache/previous-actions.ts'
+import type { Sharing } from '../cache/sharing.ts'
+import type { Uncached } from '../cache/uncached.ts'
+import type { Call } from '../execution/calls/call.ts'
+import type { JobPlace, MadeBy } from '../execution/calls/job-log.ts'
+import type { LauncherConnection } from '../execution/calls/launcher-connection.ts'
+import type { RemoteResult, ReserveMemory } from '../execution/remote/remote-result.ts'
+import type { RemoteRequest, Shipment } from '../execution/remote/shipment.ts'
+import type { PeerId } from '../protocols/mesh.ts'
+import type { DispatchJob, Lease } from '../scheduler/placing/dispatcher.ts'
+import type { CompileSize } from '../scheduler/placing/job-costs.ts'
+import type { ExpectedOutput } from '../toolchain/formats/outputs.ts'
+import type { ToolchainId } from '../toolchain/toolchain.ts'
 
 /** A command with its inputs, outputs and toolchain. It is data: nothing in it refers to a launcher. */
 export interface Action {
@@ -344,4 +343,17 @@ export interface Finished {
  */
 export interface Executor {
   execute(job: Job, signal: AbortSignal): Promise<Outcome>
+}
+
+/** A call's claim on its outputs, from before it writes them until it has ended. */
+export interface Writing {
+  /** Reads the outputs. Undefined if another call may have written one of them, so that the file may not be this call's. */
+  unlessShared<T>(read: () => T): T | undefined
+  end(): void
+}
+
+/** A job's access to the node's memory for results. */
+export interface OutputMemory {
+  fits(bytes: number): boolean
+  readonly reserve: ReserveMemory
 }

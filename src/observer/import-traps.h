@@ -7,7 +7,7 @@
 
 #include <stdint.h>
 
-#include "../../../launcher/constants.h"
+#include "../launcher/constants.h"
 
 /* A trap's description lies this far behind its address. It is a multiple of every page size. */
 enum { TRAP_AREA_BYTES = 64 * 1024 };
