@@ -32,7 +32,8 @@ export default {
       forbid('layers', { path: within(directory) }, { path: '^src/', pathNot: within(directory, ...allowed) }),
     ),
     forbid('unlisted-directory', { pathNot: within(...Object.keys(IMPORTS)) }, {}),
-    forbid('circular-import', {}, { circular: true }),
+    // The contract has only types, and they are recursive: a plan's steps have plans.
+    forbid('circular-import', { pathNot: within('contract') }, { circular: true }),
     // A machine's client and its worker serve different people, and meet only over the network.
     forbid('client-imports-worker', { path: within('execution', 'agent') }, { path: within('worker') }),
     forbid('worker-imports-client', { path: within('worker') }, { path: within('execution') }),

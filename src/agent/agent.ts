@@ -10,7 +10,7 @@ import type { JobLog } from '../execution/calls/job-log.ts'
 import { GAVE_UP, type LauncherConnection } from '../execution/calls/launcher-connection.ts'
 import { foldersIn, type NamedPaths } from '../execution/calls/named-paths.ts'
 import type { ExecutorComponents } from '../execution/executors/components.ts'
-import { runLocally } from '../execution/executors/local-executor.ts'
+import { runThroughLauncher } from '../execution/executors/local-executor.ts'
 import type { PlanningComponents } from '../execution/planning/components.ts'
 import { sparedMs } from '../execution/planning/spared-time.ts'
 import { Dependencies } from '../inputs/dependencies.ts'
@@ -171,7 +171,8 @@ async function run(
   const wasMadeAhead = () => key !== undefined && components.buildObserver.hasMade?.(key) === true
   const outcome =
     planned.kind === 'untouched'
-      ? ((await runAsOneJob(components, call, planned)) ?? (await runLocally(components, call, planned, closed)))
+      ? ((await runAsOneJob(components, call, planned)) ??
+        (await runThroughLauncher(components, call, planned, closed)))
       : await components.executor.execute({ ...planned, call, onShareable, wasMadeAhead }, closed)
   planned.onOutcome?.(outcome)
   assert(outcome.kind === 'finished', 'a job with a launcher ends that launcher')

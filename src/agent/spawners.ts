@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { SPAWNER_OPTION } from '../base/launcher/launcher-constants.ts'
-import type { RunInNode } from '../execution/planning/run-in-node.ts'
+import type { RunInNode } from '../execution/executors/run-in-node.ts'
 import { encodeToLauncher, LauncherFrames } from '../protocols/launcher-codec.ts'
 import { LauncherChildren } from './launcher-children.ts'
 

@@ -1,7 +1,6 @@
 import type { DiagnosticsFormat } from '../action/diagnostic-format.ts'
 import type { LocalReason } from '../action/local-reason.ts'
 import type { OnEarlyOutput } from '../action/runner.ts'
-import type { Slot } from '../base/async/slots.ts'
 import type { Moment } from '../cache/cacheable.ts'
 import type { CompileResult } from '../cache/compile-result.ts'
 import type { ActionKey } from '../cache/digest.ts'
@@ -21,8 +20,9 @@ import type { DispatchJob, Lease } from '../scheduler/placing/dispatcher.ts'
 import type { CompileSize } from '../scheduler/placing/job-costs.ts'
 import type { ExpectedOutput } from '../toolchain/formats/outputs.ts'
 import type { ToolchainId } from '../toolchain/toolchain.ts'
+import type { RunLocally } from './local-run.ts'
 
-/** A command with its inputs, outputs and toolchain. It is data: nothing in it refers to a launcher. */
+/** A command with its inputs, outputs and toolchain. Nothing in it refers to a launcher. */
 export interface Action {
   /** Toolchain, arguments, working directory and environment. */
   readonly command: RemoteRequest
@@ -85,6 +85,8 @@ export interface Policy {
   readonly localCause?: string | undefined
   /** Whether it is much cheaper than a compile, and runs locally beside compiles. */
   readonly light?: boolean
+  /** Whether it runs locally but sends its steps to peers, so that a guess at it is worth running too. */
+  readonly sendsSteps?: boolean
   /** Whether another peer is tried when one fails. */
   readonly retries?: boolean
   /** Whether a second attempt may start beside a slow one. */
@@ -126,16 +128,11 @@ export interface Plan {
   readonly caching?: CachingPlan | undefined
   /** Undefined if a right result may differ from the local compiler's, so that results cannot be compared. */
   readonly comparison?: Comparison | undefined
-  readonly prepareLocalRun?: PrepareLocalRun | undefined
-  /**
-   * Makes a guess at a call that runs locally but sends its steps to peers. It is called in place of a request to a peer,
-   * when one has room.
-   */
-  readonly runsAhead?: Executor['execute'] | undefined
+  readonly runLocally?: RunLocally | undefined
+  /** How to run it without a launcher, if `comparison` does not tell. Returns undefined for a prefix that will not do. */
+  readonly redirectedTo?: ((prefix: string, inputList?: string) => Redirected | undefined) | undefined
   /** Called when inputs of the job go to a peer. */
   readonly onSent?: ((peer: PeerId) => void) | undefined
-  /** Runs the call locally and ends its launcher, for a tool that learns the inputs from that run. */
-  readonly capture?: ((run: CapturedRun) => Promise<CapturedEnd>) | undefined
   /** What the tool can add to the scheduler's reasons to run it locally. */
   readonly causes?: Readonly<Partial<Record<LocalReason, string>>>
   /** The hint to allow alternatives, if that would remove this reason to run it locally. */
@@ -146,26 +143,6 @@ export interface Plan {
     produced: Pick<Produced, 'result' | 'exitCode'>,
     note?: string,
   ): Promise<boolean>
-}
-
-export interface CapturedRun extends Pick<Job, 'onResult'> {
-  readonly launcher: LauncherConnection
-  readonly writing: Writing
-}
-
-/** `place` is set if the run has shown a better reason than the plan had. */
-export type CapturedEnd = Partial<Pick<Finished, 'exitCode' | 'place' | 'uncached'>>
-
-/** Called before a call runs locally in `slot`. Resolves to undefined if it should run as it is. */
-export type PrepareLocalRun = (slot: Slot) => Promise<PreparedRun | undefined>
-
-export interface PreparedRun {
-  /** The command to run in place of `argv`. */
-  command(argv: readonly string[]): readonly string[]
-  /** Set if the command's steps run as jobs of their own. It takes the place of the launcher's `run` if the result is captured. */
-  readonly run?: LauncherConnection['run']
-  /** Called when that command has ended. Never rejects. */
-  end(): Promise<void>
 }
 
 export interface RemotePlan {
@@ -222,6 +199,8 @@ export interface Redirected {
   readonly args: readonly string[]
   /** The path of the object, then that of the dependency file if there is one. */
   readonly paths: readonly string[]
+  /** Changes to the environment: `NAME=value` sets, `NAME` alone unsets. */
+  readonly variables?: readonly string[]
 }
 
 /** Whoever reads a call's diagnostics: a terminal or a pipe, in some locale. */
@@ -246,7 +225,9 @@ export interface Job extends Plan {
   /** An attempt at the same action that is under way on `lease`, and counts as the first. */
   readonly started?: Attempt | undefined
   /** A compile of the same action that is under way on this machine. Resolves to undefined if it is of no use. */
-  readonly startedLocally?: Promise<Produced | undefined> | undefined
+  readonly startedLocally?: Promise<(Produced & { readonly place?: JobPlace }) | undefined> | undefined
+  /** Lets a job without a launcher run locally. Resolves to its turn in the queue, which it releases when it starts. */
+  readonly awaitTurn?: (() => Promise<Pick<Lease, 'release'> | undefined>) | undefined
   /** Peers that have failed this job. */
   readonly tried?: ReadonlySet<PeerId>
   /** Called when the first attempt has begun. */

@@ -2,7 +2,8 @@ import type { LocalReason } from '../action/local-reason.ts'
 import type { ReasonWithCause, Uncached } from '../cache/uncached.ts'
 import type { Call, LauncherCall } from '../execution/calls/call.ts'
 import type { ChildResult, LauncherConnection } from '../execution/calls/launcher-connection.ts'
-import type { Outcome, Plan, PrepareLocalRun } from './action.ts'
+import type { Outcome, Plan } from './action.ts'
+import type { RunLocally } from './local-run.ts'
 
 /** Understands the calls of one kind of program. On a worker, its `WorkerRules` validate the actions. */
 export interface Tool {
@@ -85,7 +86,7 @@ export interface Untouched extends Described {
   /** The option or the environment variable behind `reason`. */
   readonly cause?: string | undefined
   readonly light: boolean
-  readonly prepareLocalRun?: PrepareLocalRun | undefined
+  readonly runLocally?: RunLocally | undefined
   /** It is tried first. The call runs as one only if that fails. */
   readonly split?: Split | undefined
 }

@@ -13,12 +13,13 @@ import { PreviousActions } from '../cache/previous-actions.ts'
 import type { Executor } from '../contract/action.ts'
 import type { JobLog } from '../execution/calls/job-log.ts'
 import { createExecutor } from '../execution/executors/executors.ts'
+import { InnerCalls } from '../execution/executors/inner-calls.ts'
 import { LookupThrottle } from '../execution/executors/lookup-throttle.ts'
 import { memoryExecutor } from '../execution/executors/memory-executor.ts'
 import { PeerFailures } from '../execution/executors/peer-failures.ts'
 import { PeerRefusals } from '../execution/executors/peer-refusals.ts'
 import { PendingOutputs } from '../execution/executors/pending-outputs.ts'
-import type { RunInNode } from '../execution/planning/run-in-node.ts'
+import type { RunInNode } from '../execution/executors/run-in-node.ts'
 import type { Privacy } from '../execution/privacy/privacy.ts'
 import { createRemoteCompile } from '../execution/remote/remote-compile.ts'
 import type { SamplingTotals } from '../execution/verification/sampling-ledger.ts'
@@ -265,6 +266,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     runInNode: parts.runInNode,
     treeFiles: files,
     folderEvents: startFolderEvents(basics),
+    innerCalls: new InnerCalls({ random, privacy: parts.privacy }),
     pendingOutputs: new PendingOutputs({ files, reports: basics.reports }),
     cache: shared.compiles,
     recentManifests: shared.recentManifests,

@@ -119,14 +119,16 @@ test('a compiler that waits for its steps does not make this machine look slow',
     const call = callOf(launcher.hello, momentOf(clock), launcher)
     const planned = await compilerTool(components).plan(call)
     assert.ok(planned.kind === 'action')
-    const prepared = { command: (argv: readonly string[]) => argv, end: async () => undefined }
-    const prepareLocalRun = async () => (hasSteps ? { ...prepared, run: launcher.run } : prepared)
+    const runLocally: Job['runLocally'] = (runner, steps) => {
+      if (hasSteps) steps.accept({ serve: async () => undefined })
+      return runner.run()
+    }
     let speed = 0
     const noteLocal = (cpuMs: number, wallMs: number) => {
       speed = cpuMs / wallMs
     }
     const relativeSpeeds = { asLocal: () => 1, noteAt: () => undefined, noteLocal }
-    const job: Job = { ...planned, call, prepareLocalRun, onResult: async ({ result }) => result }
+    const job: Job = { ...planned, call, runLocally, onResult: async ({ result }) => result }
     const running = localExecutor({ ...components, relativeSpeeds }).execute(job, launcher.closed)
     await clock.run(20_000)
     await running

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { Spawners } from '../../src/agent/spawners.ts'
 import { systemClock } from '../../src/base/clock.ts'
-import { queriesThrough } from '../../src/execution/planning/run-in-node.ts'
+import { queriesThrough } from '../../src/execution/executors/run-in-node.ts'
 import { eventually } from '../lab/eventually.ts'
 
 const spawners = new Spawners({ launcherPath: join(import.meta.dirname, '../../dist/launcher') })

@@ -14,7 +14,7 @@ import type { Lease } from '../../scheduler/placing/dispatcher.ts'
 import { releasedOnSuspension } from '../calls/suspension.ts'
 import { type Hit, lookUp, type Miss } from './cache-lookup.ts'
 import type { ExecutorComponents } from './components.ts'
-import { deliverOrFallBack } from './fallback-executor.ts'
+import { continuesGuess, deliverOrFallBack } from './fallback-executor.ts'
 import { placementOf } from './retrying-executor.ts'
 
 /** Answers a job from the cache, or has `inner` run it and stores the result. Only this code stores results on a client. */
@@ -36,13 +36,15 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     try {
       const begun = components.clock.now()
       // The guess that started the job has looked it up, and would now be found instead.
-      const found = job.started ? MISSED_BY_GUESS : await lookUp(components, job, identity, signal, { where, spares })
-      if (!job.started) job.call.times.lookupMs = components.clock.now() - begun
+      const found = continuesGuess(job)
+        ? MISSED_BY_GUESS
+        : await lookUp(components, job, identity, signal, { where, spares })
+      if (!continuesGuess(job)) job.call.times.lookupMs = components.clock.now() - begun
       if (found.kind === 'bound-to-directory') {
         const { root: _, ...command } = job.action.command
         return await execute({ ...job, action: { ...job.action, command, identity: found.identity } }, signal)
       }
-      if (found.kind === 'miss' && where === 'here' && !job.started) void askMeanwhile(job, identity, signal)
+      if (found.kind === 'miss' && where === 'here' && !continuesGuess(job)) void askMeanwhile(job, identity, signal)
       const outcome = await (found.kind === 'hit'
         ? onHit(job, identity, found, signal)
         : onMiss(job, identity, found, lease, signal))
@@ -92,7 +94,7 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     const step = job.policy.priority === 'build' ? identity.step : undefined
     const explained = step && components.previousActions.explainMiss(step, identity.description)
     // A guess has done this for the job that takes it over.
-    if (components.recentManifests && !job.started) identity.onRun?.(components.recentManifests)
+    if (components.recentManifests && !continuesGuess(job)) identity.onRun?.(components.recentManifests)
     const running = runAndStore(withReplica(job, identity, lease), identity, signal)
     // Whoever waits for the same action finds the result then, or learns that there is none.
     const end = releasedOnSuspension(job.call.launcher, missed.end)

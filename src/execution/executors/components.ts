@@ -16,10 +16,12 @@ import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import type { NamedPathsOf } from '../calls/named-paths.ts'
 import type { Privacy } from '../privacy/privacy.ts'
 import type { RemoteCompile } from '../remote/remote-compile.ts'
+import type { InnerCalls } from './inner-calls.ts'
 import type { LookupThrottle } from './lookup-throttle.ts'
 import type { PeerFailures } from './peer-failures.ts'
 import type { PeerRefusals } from './peer-refusals.ts'
 import type { PendingOutputs } from './pending-outputs.ts'
+import type { RunInNode } from './run-in-node.ts'
 
 /** What the executors use of a node. */
 export interface ExecutorComponents {
@@ -62,5 +64,8 @@ export interface ExecutorComponents {
   /** Slots for preprocessing and other short work. */
   readonly lightSlots: Pick<Slots, 'acquire' | 'used'>
   readonly pendingOutputs: Pick<PendingOutputs, 'begin'>
+  readonly innerCalls: InnerCalls
+  readonly runInNode: RunInNode
+  readonly temporaryFolder: string
   readonly treeFiles: Pick<SyncFiles, 'stat' | 'lstat' | 'read'>
 }

@@ -16,9 +16,11 @@ export function fallbackExecutor(
 ): Executor {
   return {
     async execute(job, signal) {
-      if (job.policy.where === 'local' && job.started === undefined) return local.execute(job, signal)
+      const isLocal = job.policy.where === 'local'
+      if (isLocal && !continuesGuess(job)) return local.execute(job, signal)
       const early = job.startedLocally && (await untilAborted(job.startedLocally, signal))
-      const answered = early && ({ kind: 'answered', produced: early, place: GUESSED_LOCALLY } as const)
+      if (isLocal && !early && job.started === undefined) return local.execute(job, signal)
+      const answered = early && ({ kind: 'answered', produced: early, place: early.place ?? GUESSED_LOCALLY } as const)
       let outcome = answered ?? (await remote.execute(job, signal))
       // What fails with the same compiler on a peer but succeeds locally may depend on more than its key covers.
       const mayStore =
@@ -38,6 +40,11 @@ export function fallbackExecutor(
       return peerFailures?.retrying(job, from, answer, compile) ?? compile()
     },
   }
+}
+
+/** Whether a job has taken over a guess that is still on its own way through the executors, or has been all the way. */
+export function continuesGuess({ started, startedLocally, policy }: Job): boolean {
+  return started !== undefined || (startedLocally !== undefined && policy.sendsSteps === true)
 }
 
 /** Delivers a cached result, or has `executor` run the job locally if that result cannot be used. */

@@ -6,65 +6,65 @@ import { STDOUT_NAME } from '../../base/paths/file-name.ts'
 import { toolOf } from '../../base/programs/tool-names.ts'
 import { withStdoutAsOutput } from '../../cache/compile-result.ts'
 import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
-import type {
-  CapturedEnd,
-  Executor,
-  Finished,
-  Job,
-  PreparedRun,
-  PrepareLocalRun,
-  Writing,
-} from '../../contract/action.ts'
+import type { Executor, Finished, Job, Outcome, Produced } from '../../contract/action.ts'
+import type { DirectRun, LocalEnd, LocalRunner, RunChanges } from '../../contract/local-run.ts'
 import type { LauncherCall } from '../calls/call.ts'
 import { type LauncherConnection, printAll } from '../calls/launcher-connection.ts'
 import { slotFor } from '../calls/suspension.ts'
+import { compileInPlace } from './compile-in-place.ts'
 import type { ExecutorComponents } from './components.ts'
+import type { OpenSteps } from './inner-calls.ts'
 import { reserveForOutputs, watchOutputs } from './pending-outputs.ts'
 
 /** Has the launcher run the user's own compiler, and captures the result if it may be stored. */
 export function localExecutor(components: ExecutorComponents): Executor {
   return {
     async execute(job, signal) {
-      const { call, policy, reader, prepareLocalRun, hintFor } = job
+      const { call, action, policy, reader, runLocally, hintFor } = job
       const { launcher } = call
       const { localReason: reason = 'internal', localCause: cause, light = false } = policy
-      if (launcher === undefined) return { kind: 'declined', reason }
+      if (launcher === undefined) return runWithoutLauncher(components, job, reason, signal)
       // At a terminal, a compiler whose diagnostics format is unknown needs the real stderr.
       const canCapture = reader.format !== undefined || !call.hello.stderrIsTerminal
       const captures = job.onResult !== undefined && !policy.cache?.remoteOnly && canCapture
-      const run = async (writing: Writing, prepared: Prepared) => {
-        job.caching?.watchInputs()
-        if (job.capture) return job.capture({ launcher, writing, onResult: job.onResult })
-        return runCaptured(components, job, launcher, writing, prepared)
-      }
-      const capture =
-        captures || job.capture ? { outputs: job.action.localOutputs ?? job.action.command.outputs, run } : undefined
-      const local = { reason, cause, light, capture, prepareLocalRun, hintFor }
-      const finished = await runLocally(components, { ...call, launcher }, local, signal)
-      if (capture !== undefined || job.onResult === undefined) return finished
+      const outputs = action.localOutputs ?? (captures ? action.command.outputs : undefined)
+      const local = { reason, cause, light, outputs, captured: captures ? job : undefined, runLocally, hintFor }
+      const finished = await runThroughLauncher(components, { ...call, launcher }, local, signal)
+      if (captures || job.onResult === undefined) return finished
       return { ...finished, uncached: { reason: canCapture ? 'also-links' : 'terminal' } }
     },
   }
 }
 
-type Prepared = Pick<PreparedRun, 'command' | 'run'>
+/** Runs a guess whose steps go to peers. Until the first of them, it only preprocesses. */
+async function runWithoutLauncher(
+  components: ExecutorComponents,
+  job: Job,
+  reason: LocalReason,
+  signal: AbortSignal,
+): Promise<Outcome> {
+  const turn = await job.awaitTurn?.()
+  if (turn === undefined) return { kind: 'declined', reason }
+  const slot = await components.lightSlots.acquire(signal).finally(() => turn.release())
+  const produced = await compileInPlace(components, job, signal, slot).finally(() => slot.release())
+  signal.throwIfAborted()
+  if (produced?.readFrom === undefined) return { kind: 'declined', reason }
+  await job.onResult?.(produced)
+  return { kind: 'finished', place: { at: 'local', reason }, exitCode: produced.exitCode, result: produced.result }
+}
 
-const AS_CALLED: Prepared = { command: (argv) => argv }
-
-export interface LocalRun {
+export interface LocalRun extends Pick<Job, 'runLocally' | 'hintFor'> {
   readonly reason: LocalReason
   readonly cause?: string | undefined
   readonly light: boolean
-  readonly prepareLocalRun?: PrepareLocalRun | undefined
-  readonly hintFor?: Job['hintFor']
-  /** Runs the compiler as a child. Without it, the launcher becomes the compiler. */
-  readonly capture?:
-    | { readonly outputs: readonly string[]; run(writing: Writing, prepared: Prepared): Promise<CapturedEnd> }
-    | undefined
+  /** By default, those that the command line names. */
+  readonly outputs?: readonly string[] | undefined
+  /** The job that wants the result. Without it, the launcher becomes the compiler. */
+  readonly captured?: Job | undefined
 }
 
 /** Runs a call's own command line in a local slot. */
-export function runLocally(
+export function runThroughLauncher(
   components: ExecutorComponents,
   call: LauncherCall,
   run: LocalRun,
@@ -75,11 +75,12 @@ export function runLocally(
 }
 
 async function runInSlot(
-  { clock, localSlots, lightSlots, pendingOutputs, namedPaths, reasonText }: ExecutorComponents,
+  components: ExecutorComponents,
   call: LauncherCall,
-  { reason, cause, light, capture, prepareLocalRun, hintFor }: LocalRun,
+  { reason, cause, light, outputs, captured, runLocally, hintFor }: LocalRun,
   signal: AbortSignal,
 ): Promise<Finished> {
+  const { clock, localSlots, lightSlots, pendingOutputs, innerCalls, namedPaths, reasonText } = components
   const { launcher, options, times } = call
   const finished = { kind: 'finished', place: { at: 'local', reason, ...(cause && { cause }) } } as const
   const text = reasonText(reason, toolOf(call.hello.compiler), cause)
@@ -92,22 +93,29 @@ async function runInSlot(
   times.at = 'here'
   times.atSince = clock.wallTime()
   const { compiler, args, cwd } = launcher.hello
-  const writing = pendingOutputs.begin(cwd, capture?.outputs ?? namedPaths(compiler, args).outputs)
-  let prepared: PreparedRun | undefined
+  const writing = pendingOutputs.begin(cwd, outputs ?? namedPaths(compiler, args).outputs)
+  const steps = innerCalls.open({ call }, slot)
+  const direct = { launcher, writing, onResult: captured?.onResult }
+  const runner: LocalRunner = {
+    captures: captured !== undefined,
+    direct,
+    async run(changes = {}) {
+      if (captured !== undefined) return runCaptured(components, captured, direct, steps, changes)
+      await launcher.become(changes.command?.([compiler, ...args]) ?? [compiler, ...args])
+      return {}
+    },
+  }
   try {
-    prepared = await prepareLocalRun?.(slot)
-    const { command } = prepared ?? AS_CALLED
     if (options.announces) launcher.print('stderr', announcedReason(reason, text, cause))
     const hint = options.announces ? hintFor?.(reason) : undefined
     if (hint !== undefined) launcher.print('stderr', `  hint: ${hint}\n`)
-    if (capture !== undefined) return { ...finished, ...(await capture.run(writing, prepared ?? AS_CALLED)) }
-    await launcher.become(command([compiler, ...args]))
-    return finished
+    captured?.caching?.watchInputs()
+    return { ...finished, ...(await (runLocally?.(runner, steps) ?? runner.run())) }
   } finally {
     writing.end()
     slot.release()
     times.localMs = clock.now() - begun
-    if (prepared !== undefined) await prepared.end()
+    if (steps.areAccepted) await steps.close()
   }
 }
 
@@ -127,10 +135,10 @@ export async function refuseFallback(
 async function runCaptured(
   { clock, costs, memory, relativeSpeeds, treeFiles, privacy }: ExecutorComponents,
   { call, action, policy, reader, remote, onResult, resultMemory }: Job,
-  launcher: LauncherConnection,
-  writing: Writing,
-  { command, run: runInSteps }: Prepared,
-): Promise<CapturedEnd> {
+  { launcher, writing }: DirectRun,
+  steps: OpenSteps,
+  { command = (argv) => argv, start = (request, run) => run(request), inspect }: RunChanges,
+): Promise<LocalEnd> {
   const { compiler, args, cwd } = launcher.hello
   const { outputs: names } = action.command
   const begun = clock.now()
@@ -145,15 +153,15 @@ async function runCaptured(
   )
   const { ownFormat: format = PLAIN_FORMAT } = reader
   const argv = command([compiler, ...format.args, ...(action.localArgs ?? []), ...args])
-  const run = runInSteps ?? ((request) => launcher.run(request))
-  const child = await run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
+  const request = { argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES } as const
+  const child = await start(request, (changed) => launcher.run(changed))
   if (child === undefined || child.overflowed) {
     await launcher.become(command([compiler, ...args]))
     return { uncached: child?.overflowed ? { reason: 'prints-much' } : UNPROVEN }
   }
   const { exitCode, stdout, cpuMs } = child
   // A compiler that has waited for its steps on peers would make this machine look slow.
-  if (runInSteps === undefined) relativeSpeeds.noteLocal(cpuMs, clock.now() - begun)
+  if (!steps.areAccepted) relativeSpeeds.noteLocal(cpuMs, clock.now() - begun)
   // Otherwise compiles that look too short to send would never correct that estimate.
   if (exitCode === 0 && remote !== undefined && !policy.light) costs.learn(action.size, cpuMs)
   if (exitCode === 0 && action.size.isHeavy) memory.learn(action.size, child.maxRssBytes ?? 0)
@@ -182,7 +190,10 @@ async function runCaptured(
       reader.format === undefined ||
       (await reader.isCommon(child.stderr))
     const result = withStdoutAsOutput(names, { outputs, stdout, stderr: child.stderr, costMs: cpuMs })
-    if (mayShare) await onResult?.({ result, exitCode, format, readFrom: 'files' })
+    const produced: Produced = { result, exitCode, format, readFrom: 'files' }
+    const inspected = (await inspect?.(produced)) ?? produced
+    if ('reason' in inspected) uncached = inspected
+    else if (mayShare) await onResult?.(inspected)
     else uncached = { reason: 'messages-unrepeatable' }
   }
 

@@ -14,7 +14,6 @@ export function peerExecutor(components: ExecutorComponents): Executor {
     async execute(job, signal) {
       const { clock, compileOn, reputation, nameOf } = components
       const { lease, remote, policy } = job
-      if (job.runsAhead !== undefined) return job.runsAhead(job, signal)
       assert(lease !== undefined && remote !== undefined, 'the job has a lease and may run remotely')
       const { peer } = lease
       // A hedged or a sampled attempt may be the first that goes to this kind of peer.

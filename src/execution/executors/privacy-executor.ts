@@ -21,7 +21,7 @@ export function privacyExecutor({ privacy }: Pick<ExecutorComponents, 'privacy'>
         job.onShareable?.()
         return inner.execute(limitedTo(allowed, job), signal)
       }
-      if (job.policy.where === 'remote') return { kind: 'declined', reason: allowed }
+      if (job.policy.where === 'remote' || job.awaitTurn) return { kind: 'declined', reason: allowed }
       const deliver: Job['deliver'] = (launcher, produced, note) => {
         privacy.noteOutputs(job.call, loaded(produced.result.outputs))
         return job.deliver(launcher, produced, note)
@@ -53,7 +53,7 @@ function onlyOn(peer: PeerId, remote: RemotePlan): RemotePlan {
 
 /** Removes all that leads to a peer: the means to send the job, an attempt under way, speculation and the mesh's cache. */
 function withoutPeers(given: Job): Job {
-  const { remote: _remote, lease: _lease, started: _started, onMiss: _onMiss, ...job } = given
+  const { remote: _remote, lease: _lease, started: _started, startedLocally: _local, onMiss: _onMiss, ...job } = given
   const { cache } = job.policy
   const { alternatives: _alternatives, ...action } = job.action
   return { ...job, action, policy: { ...job.policy, cache: cache && privateCache(cache) } }

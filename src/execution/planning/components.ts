@@ -6,7 +6,6 @@ import type { KnownPeer } from '../../scheduler/peers/peer-table.ts'
 import type { ToolchainsInUse } from '../../shipping/toolchains-in-use.ts'
 import type { Call } from '../calls/call.ts'
 import type { ExecutorComponents } from '../executors/components.ts'
-import type { RunInNode } from './run-in-node.ts'
 
 /** What the tools use of a node. */
 export interface ToolComponents
@@ -21,6 +20,9 @@ export interface ToolComponents
       | 'nameOf'
       | 'privacy'
       | 'cacheRules'
+      | 'innerCalls'
+      | 'runInNode'
+      | 'temporaryFolder'
     >,
     Pick<InputCheckComponents, 'folderEvents'> {
   /** All planning reads files through it. */
@@ -28,8 +30,6 @@ export interface ToolComponents
   readonly random: Random
   /** The node's view of the file system. A launcher in a container or a sandbox has another. */
   readonly fileView: string
-  readonly temporaryFolder: string
-  readonly runInNode: RunInNode
 
   /** The peers in the mesh, including those that are silent for the moment. */
   readonly peers: () => readonly KnownPeer[]

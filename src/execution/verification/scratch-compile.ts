@@ -1,11 +1,14 @@
 import { spawn } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
+import { systemClock } from '../../base/clock.ts'
 import { killGroup } from '../../base/system/child-processes.ts'
 import { lowerPriority } from '../../base/system/lower-priority.ts'
 import type { Redirected } from '../../contract/action.ts'
 import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
+import { environmentOf } from '../calls/call.ts'
+import { runRedirected } from '../executors/compile-in-place.ts'
+import type { RunInNode } from '../executors/run-in-node.ts'
 
 export interface ScratchCommand {
   readonly compiler: string
@@ -28,15 +31,16 @@ export type ScratchCompile = (command: ScratchCommand, signal: AbortSignal) => P
 
 /** Compiles at low priority into a temporary directory below `parent`. */
 export function scratchCompiler(parent: string): ScratchCompile {
-  return (command, signal) =>
-    inScratchFolder(parent, async (folder) => {
-      const { args, paths } = command.redirectedTo(join(folder, 'output'))
-      const before = await childrenCpuMs()
-      const stderr = await run(command, args, folder, signal)
-      const after = await childrenCpuMs()
+  return ({ compiler, cwd, env: all, redirectedTo }, signal) =>
+    inScratchFolder(parent, async (directory) => {
+      // The preload library and the build's variables would lead the compiler back to this node.
+      const env = [...all].map((variable) => variable.join('=')).filter((each) => !/^(?:LD_PRELOAD=|HG_)/.test(each))
+      const variables = [`TMPDIR=${directory}`] // A killed driver leaves its temporary files.
+      const command = { ...redirectedTo(join(directory, 'output')), compiler, cwd, env, variables }
+      const child = await runRedirected(runAtLowPriority, command, {}, signal)
       signal.throwIfAborted()
-      const cpuMs = before === undefined || after === undefined ? undefined : after - before
-      return stderr && { contents: await Promise.all(paths.map((path) => readFile(path))), stderr, cpuMs }
+      if (child?.exitCode !== 0) return undefined
+      return { contents: child.contents, stderr: child.stderr, cpuMs: child.isElapsed ? undefined : child.cpuMs }
     })
 }
 
@@ -50,19 +54,14 @@ async function childrenCpuMs(): Promise<number | undefined> {
   return system === undefined ? undefined : TICK_MS * (Number(user) + Number(system))
 }
 
-/** Resolves to the diagnostics if the compiler succeeds. */
-function run(
-  { compiler, cwd, env }: ScratchCommand,
-  args: readonly string[],
-  folder: string,
-  signal: AbortSignal,
-): Promise<Uint8Array | undefined> {
+/** Discards stdout. */
+const runAtLowPriority: RunInNode = async ([program = '', ...args], { cwd, env, maxBytes }, signal) => {
+  const begun = systemClock.now()
+  const before = await childrenCpuMs()
   signal.throwIfAborted()
-  // The preload library and the build's variables would lead the compiler back to this node.
-  const inherited = [...env].filter(([name]) => name !== 'LD_PRELOAD' && !name.startsWith('HG_'))
-  const child = spawn(compiler, args, {
+  const child = spawn(program, args, {
     cwd,
-    env: { ...Object.fromEntries(inherited), TMPDIR: folder }, // A killed driver leaves its temporary files.
+    env: Object.fromEntries(environmentOf({ hello: { env } })),
     detached: process.platform !== 'win32', // Its own process group, so that descendants can be killed too.
     stdio: ['ignore', 'ignore', 'pipe'],
     windowsHide: true,
@@ -73,12 +72,17 @@ function run(
   let bytes = 0
   child.stderr.on('data', (chunk: Buffer) => {
     bytes += chunk.length
-    if (bytes > PRINTED_MAX_BYTES) kill()
+    if (bytes > maxBytes) kill()
     else chunks.push(chunk)
   })
   signal.addEventListener('abort', kill, { once: true })
-  return new Promise<Uint8Array | undefined>((resolve) => {
+  const exitCode = await new Promise<number | undefined>((resolve) => {
     child.once('error', () => resolve(undefined))
-    child.once('close', (code) => resolve(code === 0 && bytes <= PRINTED_MAX_BYTES ? Buffer.concat(chunks) : undefined))
+    child.once('close', (code) => resolve(code ?? undefined))
   }).finally(() => signal.removeEventListener('abort', kill))
+  const after = await childrenCpuMs()
+  const isElapsed = before === undefined || after === undefined
+  const cpuMs = isElapsed ? systemClock.now() - begun : after - before
+  const printed = { stdout: new Uint8Array(), stderr: Buffer.concat(chunks), overflowed: bytes > maxBytes }
+  return { ...printed, exitCode, signal: undefined, cpuMs, isElapsed }
 }

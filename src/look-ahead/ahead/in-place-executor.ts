@@ -1,10 +1,9 @@
 import assert from 'node:assert'
 import type { Executor, Outcome } from '../../contract/action.ts'
-import { compileInPlace } from '../../execution/planning/compile-in-place.ts'
-import type { ToolComponents } from '../../execution/planning/components.ts'
+import { type CompileInPlaceComponents, compileInPlace } from '../../execution/executors/compile-in-place.ts'
 import type { LentSlots } from '../../worker/lent-slots.ts'
 
-export type InPlaceComponents = Pick<ToolComponents, 'runInNode' | 'temporaryFolder'> & {
+export type InPlaceComponents = CompileInPlaceComponents & {
   readonly slots: Pick<LentSlots, 'lend'>
 }
 

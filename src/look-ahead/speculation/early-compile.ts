@@ -17,8 +17,8 @@ import type { TreeShipment } from '../../execution/remote/shipment.ts'
 export type GuessedJob = Planned & { readonly call: Call }
 
 /** Whether a peer may run a job, or its steps. */
-export function usesPeers({ policy, runsAhead }: Plan): boolean {
-  return policy.where === 'any' || runsAhead !== undefined
+export function usesPeers({ policy }: Plan): boolean {
+  return policy.where === 'any' || policy.sendsSteps === true
 }
 
 /** Plans a predicted call like any other. Undefined if it could not be distributed or has no key. Never rejects. */
@@ -46,7 +46,7 @@ export interface EarlyCompileInit extends Omit<GuessedCall, 'onText'> {
   readonly withdrawalOf?: (job: GuessedJob) => () => void
 }
 
-export interface EarlyRun extends Pick<Job, 'lease' | 'onAttempt'> {
+export interface EarlyRun extends Pick<Job, 'lease' | 'onAttempt' | 'awaitTurn'> {
   readonly policy: Omit<Policy, 'where'>
   /** Whether doubtful preprocessed source is confirmed at once, so that its result can be stored. */
   readonly confirmsText: boolean
@@ -102,7 +102,7 @@ export class EarlyCompile {
         ...job,
         ...attempt,
         caching: { objection, watchInputs: () => job.caching?.watchInputs() },
-        policy: { ...policy, where: 'remote' },
+        policy: { ...policy, where: attempt.awaitTurn ? 'local' : 'remote' },
       },
       this.#init.cancelled,
     )

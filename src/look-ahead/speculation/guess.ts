@@ -4,11 +4,12 @@ import { momentOf } from '../../cache/cacheable.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
-import type { Answered, Attempt, Executor, Job, Outcome, Produced } from '../../contract/action.ts'
+import type { Answered, Attempt, Executor, Job, Outcome, Policy } from '../../contract/action.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { JobLog, JobPlace, JobTimes } from '../../execution/calls/job-log.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
 import { GUESSED_LOCALLY } from '../../execution/executors/fallback-executor.ts'
+import { placementOf } from '../../execution/executors/retrying-executor.ts'
 import type { PlanningComponents } from '../../execution/planning/components.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { DispatchJob } from '../../scheduler/placing/dispatcher.ts'
@@ -82,7 +83,8 @@ export class Guess {
   #endedAt: number | undefined
   #answered: Pick<Answered, 'produced' | 'place'> | undefined
   /** Set if it runs on this machine instead of a peer. */
-  localRun: Promise<Produced | undefined> | undefined
+  localRun: Job['startedLocally']
+  #sendsSteps = false
   /** The CPU time that the peer reported. */
   #cpuMs: number | undefined
   /** Removes it from the running jobs. */
@@ -146,6 +148,10 @@ export class Guess {
     // The rules for --no-cache and --recache are for the job that takes it over.
     const cache = job.call.options.cache ? job.policy.cache : undefined
     try {
+      if (job.policy.sendsSteps) {
+        const queued = { ...placementOf(this.#components, job), needsLocalSlot: false, ...terms, needsPreprocessing }
+        return await this.#runWithSteps(job, cache, { ...queued, kind: 'guess', asked: this.#asked.promise })
+      }
       const outcome = await this.#compile.run(
         executor,
         { ...job, remote },
@@ -167,6 +173,42 @@ export class Guess {
       this.#needsPeer = false
       this.#unlist?.()
       this.#attempt.resolve(undefined)
+    }
+  }
+
+  /** Runs a job on this machine whose steps go to peers. After a cache miss, it waits in the queue until a peer has room. */
+  async #runWithSteps(job: GuessedJob, cache: Policy['cache'], queued: DispatchJob): Promise<GuessEnd> {
+    const { clock, dispatcher, executor, totals } = this.#components
+    const run = Promise.withResolvers<Awaited<Job['startedLocally']>>()
+    let hasNoPeer = false
+    const awaitTurn = async () => {
+      const turn = await dispatcher.acquire(queued, new Set(), this.#cancelled.signal)
+      hasNoPeer = turn.to !== 'peer'
+      if (turn.to !== 'peer') return undefined
+      totals.started += 1
+      this.#sendsSteps = true
+      this.#sentAt = clock.now()
+      this.localRun = run.promise
+      this.#list(job, 'here')
+      this.#attempt.resolve(undefined)
+      return turn
+    }
+    try {
+      const policy = { ...job.policy, priority: 'speculative', cache } as const
+      const outcome = await this.#compile.run(executor, job, { policy, confirmsText: false, awaitTurn })
+      if (this.#sendsSteps) this.#endedAt = clock.now()
+      if (outcome.kind !== 'finished' || outcome.result === undefined) return hasNoPeer ? 'lost' : 'failed'
+      if (!this.#sendsSteps) return 'cached'
+      const { result, place } = outcome
+      const produced = { result, exitCode: 0, format: job.reader.ownFormat, readFrom: 'files' } as const
+      this.#cpuMs = result.costMs
+      if (!(await this.#compile.isValid(produced, momentOf(clock)))) return 'lost'
+      this.#answered = { produced, place }
+      run.resolve({ ...produced, place, isStored: cache !== undefined })
+      await outcome.stored
+      return 'ready'
+    } finally {
+      run.resolve(undefined)
     }
   }
 
@@ -254,7 +296,7 @@ export class Guess {
 
   /** Whether it has a peer's slot, or waits for one. */
   get isRunning(): boolean {
-    return this.#needsPeer && this.localRun === undefined && !this.hasEnded
+    return this.#needsPeer && (this.localRun === undefined || this.#sendsSteps) && !this.hasEnded
   }
 
   /** Whether it was made with a batch, and so earlier than a peer had room, and has not been sent yet. */

@@ -132,7 +132,7 @@ export class Speculator implements Executor {
     if (guess.waitsInBatch && dispatcher.look(placement()).to === 'local') return undefined
     const started = await guess.attempt()
     if (started === undefined) return guess.localRun && { startedLocally: guess.localRun }
-    const isAtPeer = !guess.hasEnded && job.runsAhead === undefined
+    const isAtPeer = !guess.hasEnded
     return isAtPeer && dispatcher.wouldOvertake(placement(), started) ? undefined : { started, lease: started.lease }
   }
 }

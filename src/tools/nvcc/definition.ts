@@ -3,7 +3,7 @@ import type { ToolDefinition } from '../definition.ts'
 import { nvccPaths } from './named-paths.ts'
 import { NvccQueries } from './nvcc-queries.ts'
 import { describeNvcc, nvccTool } from './nvcc-tool.ts'
-import { RunningCalls } from './steps/running-calls.ts'
+import { StepRedirection } from './steps/step-redirection.ts'
 import { NVCC_RULES } from './steps/step-rules.ts'
 import { NVCC_TOOLCHAINS } from './toolkit.ts'
 
@@ -13,7 +13,7 @@ export const NVCC: ToolDefinition = {
   toolchains: NVCC_TOOLCHAINS,
   client(host) {
     const components = { ...ccComponents(host), nvccQueries: new NvccQueries(ccComponents(host)) }
-    const tool = nvccTool(components, new RunningCalls(components, host))
+    const tool = nvccTool(components, new StepRedirection(components, host))
     return { toolFor: () => tool }
   },
   describe: describeNvcc,

@@ -4,7 +4,7 @@ import { subjectOf } from '../../base/programs/tool-names.ts'
 import { whyNotStored } from '../../cache/cacheable.ts'
 import { InputCheck } from '../../cache/inputs/input-check.ts'
 import { UNPROVEN, uncachedFor } from '../../cache/uncached.ts'
-import type { CachingPlan, RemotePlan } from '../../contract/action.ts'
+import type { CachingPlan } from '../../contract/action.ts'
 import type { Described, Planned, Tool, Untouched } from '../../contract/tool.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import { leaveToCompiler } from '../../execution/planning/delivery.ts'
@@ -15,23 +15,20 @@ import { actionKey } from '../cc/keys/action-key.ts'
 import { identityOf } from '../cc/keys/identity.ts'
 import { writeOutputs } from '../cc/plans/delivery.ts'
 import { filesOfRule, firstUnknown, hasUnspellableName } from '../cc/plans/reported-inputs.ts'
-import { canBeGuessed, runGuess } from './guessed-call.ts'
 import { readerOf } from './messages.ts'
 import { hasImagesFor } from './native.ts'
 import { apparentSource, type Refusal } from './nvcc-command.ts'
+import { canBeGuessed, redirectedCall } from './redirected-call.ts'
 import { type NvccComponents, type ScannedCall, scanCall } from './scan-call.ts'
-import type { RunningCalls } from './steps/running-calls.ts'
+import type { StepRedirection } from './steps/step-redirection.ts'
 
 /** A small source takes this long, mostly for the toolkit's headers. */
 const WHOLE_CALL: CostSample = { cpuMs: 10_000, bytes: 100_000, compiles: 1 }
 
-/** Only a call's steps go to peers. A guess at the call waits in the queue like any other, until a peer has room. */
-const NEVER_SENT: RemotePlan = { actionFor: () => undefined, accept: () => 'cuda' }
-
 /** nvcc: a whole call is one action, for the host and all architectures. On a miss, its slow steps go to peers. */
-export function nvccTool(components: NvccComponents, running: RunningCalls): Tool {
+export function nvccTool(components: NvccComponents, redirection: StepRedirection): Tool {
   return {
-    plan: (call) => plan(components, running, call),
+    plan: (call) => plan(components, redirection, call),
     giveUp: (launcher, error) => leaveToCompiler(components, launcher, error),
   }
 }
@@ -41,15 +38,19 @@ export function describeNvcc({ hello }: Call): Described {
   return { subject: source === undefined ? hello.tool : subjectOf(source, 'nvcc'), isCompile: source !== undefined }
 }
 
-async function plan(components: NvccComponents, running: RunningCalls, call: Call): Promise<Planned | Untouched> {
-  if (running.isStep(call)) return { ...untouched(call, { reason: 'not-a-compile' }), split: running.ofSteps }
+async function plan(
+  components: NvccComponents,
+  redirection: StepRedirection,
+  call: Call,
+): Promise<Planned | Untouched> {
+  if (redirection.isStep(call))
+    return { ...untouched(call, { reason: 'not-a-compile' }), split: components.innerCalls.split }
   const scanned = await scanCall(components, call)
   if ('reason' in scanned) return untouched(call, scanned)
   const { command, runs, shipment, description } = scanned
   const { toolchain, args, cwd, env, outputs } = description
   const { source, output } = command
   const { invocation } = runs[0]
-  const { launcher } = call
   call.times.treeMs = components.clock.now() - call.began.now
   return {
     kind: 'action',
@@ -65,14 +66,22 @@ async function plan(components: NvccComponents, running: RunningCalls, call: Cal
       identity: { ...identityOf(description), step: { cwd, source, output } },
     },
     // No two runs give the same object, so a second one would displace the result of the first.
-    policy: { where: 'local', priority: 'build', localReason: 'cuda', cache: { lookup: 'exclusive', store: 'now' } },
+    policy: {
+      where: 'local',
+      priority: 'build',
+      localReason: 'cuda',
+      sendsSteps: canBeGuessed(scanned),
+      cache: { lookup: 'exclusive', store: 'now' },
+    },
     reader: readerOf(call),
     caching: cachingPlan(components, call, scanned),
     invocation: { source, output },
-    remote: NEVER_SENT,
-    runsAhead: canBeGuessed(scanned) ? (job, signal) => runGuess(components, running, scanned, job, signal) : undefined,
-    prepareLocalRun: async (slot) =>
-      launcher && running.begin({ call, scanned, slot, run: (request) => launcher.run(request) }),
+    redirectedTo: (prefix) => redirectedCall(call.hello.args, scanned, prefix),
+    async runLocally(runner, steps) {
+      const changes = redirection.begin(call, scanned, steps)
+      // A guess would then do all its work on this machine.
+      return changes === undefined && call.guess !== undefined ? {} : runner.run(changes)
+    },
     deliver: (...delivery) => writeOutputs(components, invocation, ...delivery),
   }
 }

@@ -2,7 +2,7 @@ import { asBuffer } from '../../base/data/bytes.ts'
 import { messageOf } from '../../base/errors.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
-import type { CapturedEnd, CapturedRun } from '../../contract/action.ts'
+import type { DirectRun, LocalEnd } from '../../contract/local-run.ts'
 import type { ChildResult } from '../../execution/calls/launcher-connection.ts'
 import { watchOutputs } from '../../execution/executors/pending-outputs.ts'
 import { disk } from '../../inputs/reads.ts'
@@ -30,7 +30,7 @@ const LOG_MAX_BYTES = 64 * 1024 * 1024
 /** A longer line is no notice, and is passed on in parts. */
 const LINE_MAX_BYTES = 64 * 1024
 
-export interface LocalCrateRun extends CapturedRun {
+export interface LocalCrateRun extends DirectRun {
   readonly looked: CrateKey
   /** Whether cargo has been told of the metadata already. */
   readonly isAnnounced: boolean
@@ -38,11 +38,7 @@ export interface LocalCrateRun extends CapturedRun {
 }
 
 /** Runs rustc once, observed where that is possible. Its messages pass on at once, because cargo acts on them. */
-export async function compileCrate(
-  components: RustcComponents,
-  crate: Crate,
-  run: LocalCrateRun,
-): Promise<CapturedEnd> {
+export async function compileCrate(components: RustcComponents, crate: Crate, run: LocalCrateRun): Promise<LocalEnd> {
   const { random, temporaryFolder, compiling } = components
   const log = `${temporaryFolder}/hg-${random.hex(8)}.log`
   // A dependent crate may end first. All macros have been expanded by the time that it starts.
@@ -64,7 +60,7 @@ async function runObserved(
   crate: Crate,
   run: LocalCrateRun,
   log: string,
-): Promise<CapturedEnd> {
+): Promise<LocalEnd> {
   const { clock, table, observerFolder, costs } = components
   const { command, toolchain, dependencies } = crate
   const { launcher } = run

@@ -1,3 +1,4 @@
+import assert from 'node:assert'
 import { basename } from 'node:path'
 import type { LocalReason } from '../../action/local-reason.ts'
 import { isShown, NOTHING_MORE } from '../../action/shown-paths.ts'
@@ -98,8 +99,10 @@ function planCrate(components: RustcComponents, crate: Crate, looked: CrateKey):
       watchInputs: () => watchInputs(crate),
       objection: async ({ identity }) => (identity ? undefined : UNPROVEN),
     },
-    capture: (run) =>
-      compileCrate(components, crate, { ...run, looked, size, isAnnounced: remote.announced !== undefined }),
+    runLocally({ direct }) {
+      assert(direct !== undefined, 'a crate is planned only for a launcher')
+      return compileCrate(components, crate, { ...direct, looked, size, isAnnounced: remote.announced !== undefined })
+    },
     async deliver(launcher, { result, exitCode }, note) {
       if (result.outputs.size !== command.outputs.length) return false
       // Written again, the metadata would be newer than the crates that were compiled from it.

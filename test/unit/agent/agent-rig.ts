@@ -12,6 +12,7 @@ import { QuietTimes } from '../../../src/cache/store/quiet-times.ts'
 import { JobLog, type JobRecord } from '../../../src/execution/calls/job-log.ts'
 import type { ChildRequest, ChildResult } from '../../../src/execution/calls/launcher-connection.ts'
 import { createExecutor } from '../../../src/execution/executors/executors.ts'
+import { InnerCalls } from '../../../src/execution/executors/inner-calls.ts'
 import { LookupThrottle } from '../../../src/execution/executors/lookup-throttle.ts'
 import { PendingOutputs } from '../../../src/execution/executors/pending-outputs.ts'
 import { Privacy } from '../../../src/execution/privacy/privacy.ts'
@@ -198,6 +199,7 @@ export function agentBench({
     treeFiles,
     table,
     scannerChecks: new ScannerChecks({ clock, log: silentLog, file: { read: () => undefined, write: async () => {} } }),
+    innerCalls: new InnerCalls({ random: systemRandom, privacy: { ofJob: (job) => components.privacy.ofJob(job) } }),
     pendingOutputs: new PendingOutputs({ files: treeFiles }),
     cache,
     diagnosticsProbe: new DiagnosticsProbe({ clock }),

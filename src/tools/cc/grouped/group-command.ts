@@ -1,5 +1,5 @@
 import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
-import type { RunInNode, RunInNodeInit } from '../../../execution/planning/run-in-node.ts'
+import type { RunInNode, RunInNodeInit } from '../../../execution/executors/run-in-node.ts'
 import type { CompileInvocation, DependencyOutput } from '../calls/invocation.ts'
 
 /** What the preprocessor commands of a group's sources have in common. */

@@ -2,8 +2,8 @@ import type { Slot } from '../../../base/async/slots.ts'
 import { COMPILER_VARIABLE } from '../../../base/launcher/launcher-constants.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { isProcessPath } from '../../../base/paths/process-path.ts'
-import type { PreparedRun } from '../../../contract/action.ts'
-import type { Planned, Split, Tool, Untouched } from '../../../contract/tool.ts'
+import type { RunChanges, Steps } from '../../../contract/local-run.ts'
+import type { Planned, Tool, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import type { LauncherConnection } from '../../../execution/calls/launcher-connection.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
@@ -24,8 +24,6 @@ const SPLITTERS: Readonly<Record<Family['driver']['ltoInterface'], Splitter>> = 
   distributor: splitClangLink,
 }
 
-/** Tells which link an inner call belongs to. */
-const LINK_VARIABLE = 'HG_LINK'
 const ENV_PROGRAM = '/usr/bin/env'
 /** These show the commands of a link, or keep its temporary files. */
 const SHOWS_STEPS = /^(?:-v|--verbose|-###|--?save-temps.*|-time.*|-Wl,(?:.*,)?-(?:v|debug|-?plugin-opt=-.*)(?:,.*)?)$/s
@@ -35,7 +33,6 @@ export class LtoTool implements Tool {
   readonly #components: LtoComponents
   readonly #compilers: Tool
   readonly #launcherPath: string
-  readonly #running = new Map<string, SplitLink>()
 
   constructor(components: LtoComponents, { launcherPath }: { readonly launcherPath: string }) {
     this.#components = components
@@ -45,43 +42,27 @@ export class LtoTool implements Tool {
 
   async plan(call: Call): Promise<Planned | Untouched> {
     if (call.env.has(COMPILER_VARIABLE))
-      return { ...untouched(call, { reason: 'not-a-compile', light: false }), split: this.#ofInnerCalls }
+      return { ...untouched(call, { reason: 'not-a-compile', light: false }), split: this.#components.innerCalls.split }
     const planned = await this.#compilers.plan(call)
     const { light } = planned.kind === 'action' ? planned.policy : planned
-    if (light || call.hello.args.includes('-c')) return planned
-    return { ...planned, prepareLocalRun: (slot) => this.#begin(call, slot) }
+    if (light || planned.runLocally || call.launcher === undefined || call.hello.args.includes('-c')) return planned
+    return { ...planned, runLocally: async (runner, steps) => runner.run(await this.#redirect(call, steps)) }
   }
 
   giveUp(launcher: LauncherConnection, error: unknown): Promise<void> {
     return this.#compilers.giveUp(launcher, error)
   }
 
-  /** The link of an inner call may be unknown: the node was restarted, or the link was killed. */
-  readonly #ofInnerCalls: Split = {
-    logsParts: true,
-    serve: async (inner, run) => {
-      const { launcher, hello, env, options } = inner
-      const link = this.#running.get(env.get(LINK_VARIABLE) ?? '')
-      if (link === undefined) await launcher.become([hello.compiler, ...hello.args])
-      // Like the link, its parts may run locally even with `--no-fallback`.
-      else await link.serve({ ...inner, options: { ...options, fallback: true } }, run)
-      return true
-    },
-  }
-
-  async #begin(call: Call, slot: Slot): Promise<PreparedRun | undefined> {
-    const link = await this.#split(call, slot)
+  /** The changes that bring a link's code generation to the node. Undefined if it has to run as it is. */
+  async #redirect(call: Call, steps: Steps): Promise<RunChanges | undefined> {
+    const link = await this.#split(call, steps.slot)
     if (link === undefined) return undefined
-    const id = this.#components.random.hex(8)
-    this.#running.set(id, link)
-    const variables = [`${LINK_VARIABLE}=${id}`, `${COMPILER_VARIABLE}=${link.compiler}`]
-    return {
-      command: (argv) => [ENV_PROGRAM, ...variables, ...link.command(argv)],
-      end: () => {
-        this.#running.delete(id)
-        return link.end()
-      },
-    }
+    const parent = steps.accept({
+      // Like the link, its parts may run locally even with `--no-fallback`.
+      serve: (inner, run) => link.serve({ ...inner, options: { ...inner.options, fallback: true } }, run),
+      end: () => link.end(),
+    })
+    return { command: (argv) => [ENV_PROGRAM, parent, `${COMPILER_VARIABLE}=${link.compiler}`, ...link.command(argv)] }
   }
 
   async #split(call: Call, slot: Slot): Promise<SplitLink | undefined> {

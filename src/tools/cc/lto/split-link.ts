@@ -1,18 +1,17 @@
 import type { Slot } from '../../../base/async/slots.ts'
-import type { PreparedRun } from '../../../contract/action.ts'
-import type { RunPart } from '../../../contract/tool.ts'
-import type { Call, LauncherCall } from '../../../execution/calls/call.ts'
+import type { StepServer } from '../../../contract/local-run.ts'
+import type { Call } from '../../../execution/calls/call.ts'
 import type { Dispatcher } from '../../../scheduler/placing/dispatcher.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CcComponents } from '../components.ts'
 import type { LtoCompilers } from './lto-compilers.ts'
 
 /** A running link that calls the launcher in place of the compiler. These inner calls bring its code generation to the agent. */
-export interface SplitLink extends PreparedRun {
+export interface SplitLink extends Required<Pick<StepServer, 'serve' | 'end'>> {
   /** The program that inner calls are meant for. Their launchers become it if the node is lost. */
   readonly compiler: string
-  /** Serves one inner call, and ends its launcher. */
-  serve(inner: LauncherCall, run: RunPart): Promise<void>
+  /** The command to run in place of `argv`. */
+  command(argv: readonly string[]): readonly string[]
 }
 
 export interface LinkInit {

@@ -42,9 +42,5 @@ export async function planHostStep(components: CcComponents, call: Call, source:
       },
     },
     deliver,
-    async capture({ launcher }) {
-      await launcher.become([launcher.hello.compiler, ...launcher.hello.args])
-      return {}
-    },
   }
 }

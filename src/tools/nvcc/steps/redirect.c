@@ -1,6 +1,6 @@
 /*
  * An LD_PRELOAD library for nvcc, which runs each of its steps through `system`. This puts the launcher in front of the
- * slow ones, so that they reach the node (running-calls.ts). The shell still interprets the command.
+ * slow ones, so that they reach the node (step-redirection.ts). The shell still interprets the command.
  */
 #include "../../../launcher/platform.h"
 

@@ -2,7 +2,6 @@ import { basename } from 'node:path'
 import { type Slot, Slots } from '../../../base/async/slots.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
-import type { Job } from '../../../contract/action.ts'
 import type { Planned, RunPart } from '../../../contract/tool.ts'
 import type { Call, LauncherCall, LocalLimit } from '../../../execution/calls/call.ts'
 import type { ChildRequest, ChildResult, LauncherConnection } from '../../../execution/calls/launcher-connection.ts'
@@ -19,12 +18,11 @@ import { parseDeviceStep } from './device-step.ts'
 import { planHostStep } from './host-plan.ts'
 import type { StepMemory } from './step-memory.ts'
 
-export interface RunningCallInit extends Pick<Job, 'call' | 'onSent'> {
+export interface RunningCallInit {
+  readonly call: Call
   readonly scanned: ScannedCall
   /** The local slot in which nvcc runs. */
   readonly slot: Slot
-  /** Starts nvcc. */
-  readonly run: LauncherConnection['run']
 }
 
 /** nvcc prints these itself, before any step. */
@@ -57,8 +55,8 @@ export class RunningCall {
    * Runs nvcc with a thread for each architecture that has a slot. Threads change the order of messages and what is printed
    * after an error, so nvcc runs again as it was called if it fails, or prints anything before its last step.
    */
-  async run(request: ChildRequest): Promise<ChildResult | undefined> {
-    const { call, run, scanned } = this.#init
+  async run(request: ChildRequest, run: LauncherConnection['run']): Promise<ChildResult | undefined> {
+    const { call, scanned } = this.#init
     const { hasThreads, printsStatistics, recordsTimes } = scanned.command
     const { dispatcher, ownSlots } = this.#components
     // Local steps run one at a time, so this machine adds one thread at most.
@@ -90,7 +88,7 @@ export class RunningCall {
     this.#init.slot.release()
     const planned = await this.#plan(inner)
     const localLimit = this.#localLimit(planned?.action.size)
-    if (planned !== undefined) return run({ ...inner, localLimit }, async () => this.#withOrigins(planned))
+    if (planned !== undefined) return run({ ...inner, localLimit }, async () => planned)
     const runLocally = async () => {
       const slot = await slotFor(launcher, this.#components.localSlots)
       await launcher.become([hello.compiler, ...hello.args]).finally(() => slot.release())
@@ -130,22 +128,5 @@ export class RunningCall {
     if (step === undefined || changesDeviceSteps(call.env)) return undefined
     if (disk.realPath(path) !== disk.realPath(partOf(toolchain.driver, step.program))) return undefined
     return planDeviceStep(this.#components, inner, { step, toolchain, source: command.source, whole: call })
-  }
-
-  /** A step's temporary files do not show where their text came from, so it is private whenever the call is. */
-  #withOrigins(planned: Planned): Planned {
-    const { call, scanned, onSent } = this.#init
-    const { files, links } = scanned.shipment.tree
-    const origins = [...files, ...links, ...scanned.command.optionsFiles].map(({ path }) => path)
-    const { action, remote } = planned
-    return {
-      ...planned,
-      onSent,
-      action: { ...action, origins },
-      remote: remote && {
-        ...remote,
-        prepare: async (peer) => this.#components.privacy.ofJob({ call }) ?? remote.prepare?.(peer),
-      },
-    }
   }
 }

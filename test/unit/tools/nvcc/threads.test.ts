@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { ChildRequest } from '../../../../src/execution/calls/launcher-connection.ts'
+import type { ChildRequest, ChildResult } from '../../../../src/execution/calls/launcher-connection.ts'
 import type { NvccComponents } from '../../../../src/tools/nvcc/scan-call.ts'
 import { RunningCall, type RunningCallInit } from '../../../../src/tools/nvcc/steps/running-call.ts'
 import { StepMemory } from '../../../../src/tools/nvcc/steps/step-memory.ts'
@@ -18,19 +18,18 @@ async function runsOf({
   const run = async ({ argv, onOutput }: ChildRequest) => {
     runs.push(argv.join(' '))
     onOutput?.('stderr', Buffer.from(printed))
-    return { exitCode }
+    return { exitCode } as ChildResult
   }
   const components = {
     ownSlots: () => ownSlots,
     dispatcher: { slotsFor: () => peerSlots },
   } as unknown as NvccComponents
   const init = {
-    run,
     call: { hello: { cwd: '/p' }, env: new Map([['TMPDIR', folder]]) },
     scanned: { architectures: 3, toolchain: {}, command: { hasThreads } },
   }
   const running = new RunningCall(components, new StepMemory(components), init as unknown as RunningCallInit)
-  await running.run({ argv: ['nvcc'], stdout: 'send', stderr: 'send', maxBytes: 100 })
+  await running.run({ argv: ['nvcc'], stdout: 'send', stderr: 'send', maxBytes: 100 }, run)
   return runs
 }
 
