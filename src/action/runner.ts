@@ -1,5 +1,6 @@
 import { HybridgridError } from '../base/errors.ts'
 import type { TreeFile } from './input-tree.ts'
+import type { Resources } from './resources.ts'
 
 /** A compile to be run on this machine for a peer. Paths are the client's. */
 export interface RunRequest {
@@ -26,8 +27,7 @@ export interface RunRequest {
   readonly early?: { readonly path: string; readonly send: OnEarlyOutput } | undefined
   /** The outputs need not equal a local compiler's, so they may contain the sandbox's path. */
   readonly mayRecordPaths?: boolean
-  /** Whether it gets `HEAVY_LIMITS`. Only the native sandbox supports them. */
-  readonly isHeavy?: boolean | undefined
+  readonly resources?: Resources | undefined
 }
 
 export type OnEarlyOutput = (bytes: Uint8Array) => Promise<void>

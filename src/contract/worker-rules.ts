@@ -1,4 +1,5 @@
 import type { InputTree, PlacedPart, TreeFile } from '../action/input-tree.ts'
+import type { Resources } from '../action/resources.ts'
 import type { CompilerRunner, RunRequest, RunResult } from '../action/runner.ts'
 import type { SyncFiles } from '../base/files/sync-files.ts'
 import type { Lookup } from '../cache/lookup.ts'
@@ -9,8 +10,8 @@ import type { AnyToolchain } from '../toolchain/toolchain.ts'
 
 /** How a worker validates and runs the requests of one tool. It does not trust the client. */
 export interface WorkerRules {
-  /** Whether its jobs may take many minutes and gigabytes. They get higher limits, and give way when memory runs out. */
-  readonly isHeavy?: boolean
+  /** What its jobs get. A client cannot ask for more. */
+  readonly resources?: Resources
   /** Checks arguments, variables and outputs before any file is received. Undefined if the request may run. */
   refusal(
     request: CompileRequest,
@@ -21,7 +22,7 @@ export interface WorkerRules {
   run(
     request: CompileRequest,
     runnable: RunnableToolchain,
-    placed: Pick<RunRequest, 'compiler' | 'files' | 'tree' | 'early' | 'isHeavy'>,
+    placed: Pick<RunRequest, 'compiler' | 'files' | 'tree' | 'early' | 'resources'>,
     signal: AbortSignal,
   ): Promise<RunResult>
   /** Where the cache has the result of a request, if that follows from the request alone. */

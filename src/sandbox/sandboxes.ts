@@ -1,3 +1,4 @@
+import type { Resources } from '../action/resources.ts'
 import type { RunResult, SandboxLevel } from '../action/runner.ts'
 import type { PooledPart } from './pooled-part.ts'
 
@@ -9,7 +10,7 @@ export interface SandboxCommand {
   readonly env: readonly string[]
   /** Whether the sandbox's root contains a tree list to process first. */
   readonly placing: boolean
-  readonly isHeavy?: boolean | undefined
+  readonly resources?: Resources | undefined
 }
 
 /** The result of a run. A run that hits its time limit rejects instead. */

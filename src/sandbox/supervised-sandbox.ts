@@ -2,7 +2,6 @@ import { closeSync, constants, fstatSync, openSync, rmSync, statSync } from 'nod
 import { constants as system } from 'node:os'
 import { join } from 'node:path'
 import { RunnerError } from '../action/runner.ts'
-import { HEAVY_LIMITS } from '../base/limits/limits.ts'
 import type { RunLimits } from './run-limits.ts'
 import type { Sandbox, SandboxCommand, SandboxEnd } from './sandboxes.ts'
 import type { SandboxReport, Supervisor } from './supervisor.ts'
@@ -88,11 +87,7 @@ async function run(
   signal.throwIfAborted()
   const kill = () => supervisor.kill(number)
   signal.addEventListener('abort', kill, { once: true })
-  const report = await supervisor.run(
-    number,
-    { ...command, spare },
-    { ...limits, ...(command.isHeavy && HEAVY_LIMITS) },
-  )
+  const report = await supervisor.run(number, { ...command, spare }, { ...limits, ...command.resources?.limits })
   signal.removeEventListener('abort', kill)
   signal.throwIfAborted()
   return endOf(report)

@@ -97,13 +97,13 @@ export function compileRequests(components: CompileRequestsComponents): RequestH
           if (part === undefined) throw refused('tree-refused')
           const { view } = runnable.runner
           const { tree, files, release } = await trees.take(session, received, part, receiving)
-          const { isHeavy } = rules
-          const placed = { compiler, tree: { ...tree, view }, files, isHeavy }
+          const { resources } = rules
+          const placed = { compiler, tree: { ...tree, view }, files, resources }
           return {
             run: (signal) =>
               rules.run(request, runnable, { ...placed, ...earlyOutput(session, request, signal) }, signal),
             release,
-            isHeavy,
+            resources,
           }
         }
       },

@@ -1,3 +1,4 @@
+import type { Resources } from '../action/resources.ts'
 import type { RunResult } from '../action/runner.ts'
 import { HybridgridError } from '../base/errors.ts'
 import type { WorkerRefusal } from '../protocols/compile.ts'
@@ -28,7 +29,7 @@ export interface WorkRequest {
 export interface ReadyAction {
   readonly run: (signal: AbortSignal) => Promise<RunResult>
   readonly release?: () => void
-  readonly isHeavy?: boolean | undefined
+  readonly resources?: Resources | undefined
 }
 
 /** An error that the worker answers with this refusal. */

@@ -11,7 +11,6 @@ import {
   COMPILE_QUEUE_MAX_MS,
   COMPILE_TRANSFER_MAX_MS,
   COMPILE_WALL_MAX_MS,
-  HEAVY_LIMITS,
   OUTPUTS_IN_HEADER_MAX_BYTES,
   TRANSFER_CHUNK_BYTES,
 } from '../base/limits/limits.ts'
@@ -173,10 +172,10 @@ export class Worker {
         const begun = clock.now()
         const counted = slot.recalled === undefined ? 1 : 0
         this.#running += counted
-        if (action.isHeavy) this.#heavy.add(eviction)
+        if (action.resources) this.#heavy.add(eviction)
         try {
           const until = slot.recalled === undefined ? wanted : AbortSignal.any([wanted, slot.recalled])
-          const wallMs = action.isHeavy ? HEAVY_LIMITS.wallMs : COMPILE_WALL_MAX_MS
+          const wallMs = action.resources?.limits.wallMs ?? COMPILE_WALL_MAX_MS
           const result = await withDeadline(clock, wallMs + COMPILE_GRACE_MS, until, action.run)
           this.#components.onPeakMemory?.(result.usage.maxRssBytes)
           this.#components.onServed?.(session.peer, result.usage.userMs + result.usage.systemMs)

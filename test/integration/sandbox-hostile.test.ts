@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { RunnerError, type RunnerFailure, type RunTree } from '../../src/action/runner.ts'
+import { STEP_RESOURCES } from '../../src/tools/nvcc/steps/step-rules.ts'
 import { appears, descendants } from './sandbox-processes.ts'
 import { type SandboxBench, sandboxBench, sourceOf, tooManyArguments } from './sandbox-rig.ts'
 
@@ -204,7 +205,7 @@ hostile('memory is limited', async () => {
 })
 
 hostile('a heavy job gets more time and memory, but not without end', async () => {
-  const { stdout } = await bench.shell('ulimit -t; ulimit -v', { isHeavy: true })
+  const { stdout } = await bench.shell('ulimit -t; ulimit -v', { resources: STEP_RESOURCES })
   assert.equal(Buffer.from(stdout).toString(), `3600\n${32 * 1024 * 1024}\n`)
 })
 

@@ -124,8 +124,6 @@ export const COMPILE_WALL_MAX_MS = 600_000
 export const COMPILE_CPU_MAX_SECONDS = 600
 /** Address space of one compile; cc1plus on template-heavy sources takes 2-3 GiB. */
 export const COMPILE_MEMORY_MAX_BYTES = 8 * 1024 * MIB
-/** The same three limits for heavy jobs. One source of flash-attention keeps a CUDA compiler busy for minutes, in 3-5 GB. */
-export const HEAVY_LIMITS = { wallMs: 3_600_000, cpuSeconds: 3_600, memoryBytes: 32 * 1024 * MIB } as const
 /**
  * Size and file count of one compile's in-memory file system, including inputs and temporary assembly. The count covers
  * INCLUDE_CLOSURE_FILES_MAX files and their directories, with headroom.

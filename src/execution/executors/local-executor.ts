@@ -164,7 +164,7 @@ async function runCaptured(
   if (!steps.areAccepted) relativeSpeeds.noteLocal(cpuMs, clock.now() - begun)
   // Otherwise compiles that look too short to send would never correct that estimate.
   if (exitCode === 0 && remote !== undefined && !policy.light) costs.learn(action.size, cpuMs)
-  if (exitCode === 0 && action.size.isHeavy) memory.learn(action.size, child.maxRssBytes ?? 0)
+  if (exitCode === 0 && action.size.resources) memory.learn(action.size, child.maxRssBytes ?? 0)
 
   // The outputs are read before the launcher exits, because the build's next step may change them.
   const hasRoom =

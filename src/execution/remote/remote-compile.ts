@@ -2,7 +2,7 @@ import type { OnEarlyOutput } from '../../action/runner.ts'
 import { withDeadline } from '../../base/async/deadline.ts'
 import type { Clock } from '../../base/clock.ts'
 import { oncePerObject } from '../../base/collections/memoize.ts'
-import { COMPILE_QUEUE_MAX_MS, COMPILE_WALL_MAX_MS, HEAVY_LIMITS } from '../../base/limits/limits.ts'
+import { COMPILE_QUEUE_MAX_MS, COMPILE_WALL_MAX_MS } from '../../base/limits/limits.ts'
 import { COMPILE_PROTOCOL } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { PROGRAM_PROTOCOL } from '../../protocols/program.ts'
@@ -32,7 +32,8 @@ export function createRemoteCompile({ clock, sessions }: RemoteCompileComponents
   /** The tree entries that each session has already defined. */
   const encoderFor = oncePerObject(() => new TreeEncoder())
   return async (peer, request, shipment, signal, expected = [], onEarlyOutput = undefined, reserve = undefined) => {
-    const wallMs = shipment.kind === 'tree' && shipment.isHeavy ? HEAVY_LIMITS.wallMs : COMPILE_WALL_MAX_MS
+    const resources = shipment.kind === 'tree' ? shipment.resources : undefined
+    const wallMs = resources?.limits.wallMs ?? COMPILE_WALL_MAX_MS
     const reply = await withDeadline(clock, COMPILE_QUEUE_MAX_MS + wallMs, signal, (deadline) =>
       sessions.use(
         peer,

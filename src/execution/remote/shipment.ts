@@ -1,4 +1,5 @@
 import type { InputTree } from '../../action/input-tree.ts'
+import type { Resources } from '../../action/resources.ts'
 import type { OnEarlyOutput } from '../../action/runner.ts'
 import { lazy } from '../../base/collections/memoize.ts'
 import { free } from '../../base/data/bytes.ts'
@@ -36,8 +37,8 @@ export interface TreeShipment {
   contents(index: number): Uint8Array | undefined
   /** Whether the scan that made `tree` found no name that passes the test in a directory. False if that is not known. */
   readonly lacked?: ((folder: string, test: (name: string) => boolean) => boolean) | undefined
-  /** Whether workers give its job `HEAVY_LIMITS`, so that the client has to wait longer. */
-  readonly isHeavy?: boolean
+  /** What workers give its job, and so how long the client has to wait. */
+  readonly resources?: Resources
 }
 
 /** The project files that are sent to a peer of another platform. System files are left out. */

@@ -1,7 +1,8 @@
 import type { InputTree } from '../../action/input-tree.ts'
+import type { Resources } from '../../action/resources.ts'
 import { AgingMap } from '../../base/collections/aging-map.ts'
 import { oncePerObject } from '../../base/collections/memoize.ts'
-import { COMPILE_CPU_MAX_SECONDS, COMPILE_MEMORY_MAX_BYTES, HEAVY_LIMITS } from '../../base/limits/limits.ts'
+import { COMPILE_CPU_MAX_SECONDS, COMPILE_MEMORY_MAX_BYTES } from '../../base/limits/limits.ts'
 
 /** Sources whose cost and memory are remembered; a large project has some ten thousand. */
 const SOURCES_MAX = 16_384
@@ -26,8 +27,7 @@ export interface CompileSize {
   readonly bytes: number
   /** Set where a byte costs more or less than in a compile of C. Sizes with the same object are averaged together. */
   readonly prior?: CostSample
-  /** Whether it may take many minutes and gigabytes, as the steps of a CUDA compile do. */
-  readonly isHeavy?: boolean
+  readonly resources?: Resources
 }
 
 /** How much work an input tree is for a compiler, in bytes of source. */
@@ -55,8 +55,8 @@ export class JobCosts {
   }
 
   /** Records the CPU time of a compile, on this machine or as a peer reported it. */
-  learn({ source, bytes, prior = FIRST, isHeavy }: CompileSize, cpuMs: number): void {
-    const maxSeconds = isHeavy ? HEAVY_LIMITS.cpuSeconds : COMPILE_CPU_MAX_SECONDS
+  learn({ source, bytes, prior = FIRST, resources }: CompileSize, cpuMs: number): void {
+    const maxSeconds = resources?.limits.cpuSeconds ?? COMPILE_CPU_MAX_SECONDS
     if (!(cpuMs >= 0 && cpuMs <= 1000 * maxSeconds)) return // No honest worker reports this.
     this.#known.set(source, cpuMs)
     if (!(bytes > 0)) return
@@ -71,8 +71,6 @@ export class JobCosts {
 
 /** The prior: cc1plus on ordinary sources. */
 const FIRST_BYTES = 256 * 1024 ** 2
-/** The prior for heavy jobs. A higher one would keep them from small machines before any has been measured. */
-const FIRST_HEAVY_BYTES = 2 * 1024 ** 3
 /** The decay of the moving average per compile. About the last ten count. */
 const MEMORY_DECAY = 0.9
 
@@ -81,19 +79,19 @@ export class JobMemory {
   readonly #known = new AgingMap<string, number>(SOURCES_MAX)
   #typicalBytes = FIRST_BYTES
   /** Heavy jobs differ tenfold, so this follows their recent maximum instead of their average. */
-  #heavyBytes = FIRST_HEAVY_BYTES
+  readonly #heavy = oncePerObject(({ expectedMemoryBytes }: Resources) => ({ bytes: expectedMemoryBytes }))
 
-  estimate({ source, isHeavy }: Pick<CompileSize, 'source' | 'isHeavy'>): number {
-    return this.#known.get(source) ?? (isHeavy ? this.#heavyBytes : this.#typicalBytes)
+  estimate({ source, resources }: Pick<CompileSize, 'source' | 'resources'>): number {
+    return this.#known.get(source) ?? (resources ? this.#heavy(resources).bytes : this.#typicalBytes)
   }
 
   /** Records the peak memory of the largest process of a compile. */
-  learn({ source, isHeavy }: Pick<CompileSize, 'source' | 'isHeavy'>, bytes: number): void {
-    const maxBytes = isHeavy ? HEAVY_LIMITS.memoryBytes : COMPILE_MEMORY_MAX_BYTES
+  learn({ source, resources }: Pick<CompileSize, 'source' | 'resources'>, bytes: number): void {
+    const maxBytes = resources?.limits.memoryBytes ?? COMPILE_MEMORY_MAX_BYTES
     if (!(bytes > 0 && bytes <= maxBytes)) return // Not reported, or not plausible.
     this.#known.set(source, bytes)
     const averaged = (before: number) => MEMORY_DECAY * before + (1 - MEMORY_DECAY) * bytes
-    if (isHeavy) this.#heavyBytes = Math.max(bytes, averaged(this.#heavyBytes))
+    if (resources) this.#heavy(resources).bytes = Math.max(bytes, averaged(this.#heavy(resources).bytes))
     else this.#typicalBytes = averaged(this.#typicalBytes)
   }
 }

@@ -21,6 +21,7 @@ import { readerOf } from '../messages.ts'
 import { filesOf } from '../toolkit.ts'
 import type { DeviceProgram, DeviceStep } from './device-step.ts'
 import { stepIdentity } from './step-identity.ts'
+import { STEP_RESOURCES } from './step-rules.ts'
 
 /** The first estimates. cicc takes a second for the toolkit's headers alone. */
 const COSTS: Readonly<Record<DeviceProgram, CostSample>> = {
@@ -62,9 +63,20 @@ export function planDeviceStep(
     isCompile: true,
     action: {
       command: { tool: 'nvcc', toolchain: toolchain.id, args: [program, ...args], cwd, env: [], outputs },
-      inputs: { kind: 'tree', compiler: toolchain.driver, tree, contents: (index) => contents[index], isHeavy: true },
+      inputs: {
+        kind: 'tree',
+        compiler: toolchain.driver,
+        tree,
+        contents: (index) => contents[index],
+        resources: STEP_RESOURCES,
+      },
       outputs: outputs.map((path) => ({ path, kind: program === 'ptxas' ? 'object' : 'optional' })),
-      size: { source: inFolder(cwd, subject), bytes: files[0]?.bytes ?? 0, prior: COSTS[program], isHeavy: true },
+      size: {
+        source: inFolder(cwd, subject),
+        bytes: files[0]?.bytes ?? 0,
+        prior: COSTS[program],
+        resources: STEP_RESOURCES,
+      },
       identity,
     },
     policy: {

@@ -1,12 +1,21 @@
 import { isDeepStrictEqual } from 'node:util'
+import type { Resources } from '../../../action/resources.ts'
 import type { WorkerRules } from '../../../contract/worker-rules.ts'
 import { refused } from '../../../worker/worker-tool.ts'
 import { partOf } from '../toolkit.ts'
 import { parseDeviceStep } from './device-step.ts'
 
+const GIB = 1024 ** 3
+
+/** One source of flash-attention keeps a CUDA compiler busy for minutes, in 3-5 GB. */
+export const STEP_RESOURCES: Resources = {
+  limits: { wallMs: 3_600_000, cpuSeconds: 3_600, memoryBytes: 32 * GIB },
+  expectedMemoryBytes: 2 * GIB,
+}
+
 /** A worker runs only cicc and ptxas of a toolkit. nvcc itself would hand a peer's arguments to a shell. */
 export const NVCC_RULES: WorkerRules = {
-  isHeavy: true,
+  resources: STEP_RESOURCES,
 
   refusal({ args, env, input, outputs, format, earlyOutput }, _, tree) {
     const step = parseDeviceStep(args)

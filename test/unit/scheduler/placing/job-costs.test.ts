@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../../src/base/data/digest.ts'
 import { JobCosts, JobMemory, sizeOf } from '../../../../src/scheduler/placing/job-costs.ts'
+import { STEP_RESOURCES } from '../../../../src/tools/nvcc/steps/step-rules.ts'
 
 test('what is larger is dearer, until it was compiled', () => {
   const costs = new JobCosts()
@@ -60,7 +61,7 @@ test('headers count for a part of their size', () => {
 test('an unknown heavy job is expected to need as much memory as the largest recent one', () => {
   const GIB = 1024 ** 3
   const memory = new JobMemory()
-  const heavy = (source: string) => ({ source, isHeavy: true })
+  const heavy = (source: string) => ({ source, resources: STEP_RESOURCES })
   const ordinary = memory.estimate({ source: 'a.c' })
   assert.equal(memory.estimate(heavy('new')), 2 * GIB)
   memory.learn(heavy('large'), 12 * GIB)

@@ -30,7 +30,7 @@ test('steps get the higher limits, and the last one gives way when memory runs o
   const args = ['ptxas', '-arch=sm_80', '/tmp/a.ptx', '-o', '/tmp/a.cubin']
   const request = { ...REQUEST, tool: 'nvcc', args, outputs: ['/tmp/a.cubin'] }
   const { worker, runs, refusals } = await twoJobs('/opt/cuda/bin/nvcc', request, '/tmp/a.ptx')
-  assert(runs.every(({ isHeavy }) => isHeavy))
+  assert(runs.every(({ resources }) => resources))
   worker.evictHeavy()
   assert.equal(await refusals[1], 'busy')
   assert.equal(worker.running, 1)
@@ -39,7 +39,7 @@ test('steps get the higher limits, and the last one gives way when memory runs o
 
 test('other compiles keep the usual limits, and go on', async () => {
   const { worker, runs, refusals } = await twoJobs(GCC.driver, REQUEST, `${REQUEST.cwd}/main.c`)
-  assert(runs.every(({ isHeavy }) => !isHeavy))
+  assert(runs.every(({ resources }) => !resources))
   worker.evictHeavy()
   await worker.stop()
   assert.deepEqual(await Promise.all(refusals), ['stopping', 'stopping'])
