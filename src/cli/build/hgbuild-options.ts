@@ -40,6 +40,13 @@ export const OPTIONS: readonly BuildOption[] = [
     help: 'Compile every file, and [replace its cached result](cache.md#removing-a-wrong-result) in the whole mesh. Use it if you suspect that a cached result is wrong.',
   },
   {
+    names: ['--shared-debug-info'],
+    // Not HG_SHARED_DEBUG_INFO: a node that this build starts inherits that, and later builds have not opted in.
+    variable: 'HG_DEBUG_INFO',
+    value: 'shared',
+    help: 'Reuse objects whose debug information names [other directories](cache.md#temporary-directories), such as the temporary ones of an earlier `pip install`.',
+  },
+  {
     names: ['--verify'],
     variable: 'HG_VERIFY',
     value: 'on',

@@ -2,7 +2,7 @@ import { asBuffer, rangeOf, unlessMalformed } from '../../base/data/bytes.ts'
 import { bytesOf, type Content, isInStore } from '../../base/data/content.ts'
 import { type Sha256Hex, sha256 } from '../../base/data/digest.ts'
 import { STRINGS_BLOCK, topLevelBlocks } from './bitstream.ts'
-import { ElfReader } from './elf.ts'
+import { ElfReader, elfSections } from './elf.ts'
 
 /** Whether a file is as long as its headers require. `unknown` means that it is in no recognized object format. */
 export type ObjectState = 'complete' | 'truncated' | 'unknown'
@@ -23,6 +23,11 @@ export function symbolNames(object: Uint8Array): readonly Buffer[] {
   const file = asBuffer(object)
   const tables = unlessMalformed(() => formatOf(file)?.names?.(file)) ?? []
   return tables.length > 0 ? tables : [file]
+}
+
+/** The DWARF sections of an ELF or 64-bit Mach-O object, as views of its bytes. Other files have none. */
+export function debugSections(file: Buffer): readonly Uint8Array[] {
+  return unlessMalformed(() => formatOf(file)?.debug?.(file)) ?? []
 }
 
 /**
@@ -52,6 +57,7 @@ interface Format {
   readonly end: (file: Buffer) => number
   /** The string tables. */
   readonly names?: (file: Buffer) => readonly Buffer[]
+  readonly debug?: (file: Buffer) => readonly Uint8Array[]
   /** The offset of four bytes that may hold the time of the compile. */
   readonly timestampAt?: number
 }
@@ -63,8 +69,8 @@ function formatOf(file: Buffer): Format | undefined {
 
 /** By their first four bytes, in hexadecimal. */
 const FORMATS: readonly (readonly [magic: RegExp, format: Format])[] = [
-  [/^7f454c46/, { end: elfEnd, names: elfNames }],
-  [/^c[ef]faedfe/, { end: machOEnd, names: machONames }],
+  [/^7f454c46/, { end: elfEnd, names: elfNames, debug: elfDebug }],
+  [/^c[ef]faedfe/, { end: machOEnd, names: machONames, debug: machODebug }],
   // COFF begins with the machine: x86, x64, ARM, Thumb-2, ARM64, ARM64EC, ARM64X.
   [/^(?:4c01|6486|c001|c401|64aa|41a6|4ea6)/, { ...coff(8, 18), timestampAt: 4 }],
   [/^0000ffff/, { ...coff(48, 20), timestampAt: 8 }], // COFF with many sections ("bigobj").
@@ -99,7 +105,12 @@ function elfNames(file: Buffer): readonly Buffer[] {
   return elf.sections().flatMap((section) => (section.type === SHT_STRTAB ? [elf.contents(section)] : []))
 }
 
+function elfDebug(file: Buffer): readonly Uint8Array[] {
+  return (elfSections(file) ?? []).flatMap(({ name, bytes }) => (name.startsWith('.debug_') ? [bytes] : []))
+}
+
 const LC_SYMTAB = 2
+const LC_SEGMENT_64 = 25
 /** Where LC_SEGMENT, LC_SYMTAB and LC_SEGMENT_64 hold a file offset and a size. */
 const MACH_O_RANGES: Readonly<Record<number, readonly [number, number]>> = { 1: [32, 36], 2: [16, 20], 25: [40, 48] }
 
@@ -127,6 +138,18 @@ function machOEnd(file: Buffer): number {
 
 function machONames(file: Buffer): readonly Buffer[] {
   return machORanges(file).flatMap(([command, ...range]) => (command === LC_SYMTAB ? [rangeOf(file, ...range)] : []))
+}
+
+/** An object has one segment, in its first load command. Each section names the segment that it is meant for. */
+function machODebug(file: Buffer): readonly Buffer[] {
+  const segment = machOHeaderBytes(file)
+  if (file.readUInt32LE(segment) !== LC_SEGMENT_64) return []
+  const sections: Buffer[] = []
+  for (let at = segment + 72, left = file.readUInt32LE(segment + 64); left > 0; left -= 1, at += 80) {
+    const [bytes, offset] = [file.readUInt32LE(at + 40), file.readUInt32LE(at + 48)]
+    if (file.toString('latin1', at + 16, at + 24) === '__DWARF\0') sections.push(rangeOf(file, offset, bytes))
+  }
+  return sections
 }
 
 /** Short names are in the symbols themselves. The string table follows those, and begins with its own size. */

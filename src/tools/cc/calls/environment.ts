@@ -35,6 +35,7 @@ const RELEVANT_VARIABLES: readonly string[] = [
   'COLUMNS',
   'CXX_MODULE_MAPPER',
   'GCC_URLS',
+  'HG_DEBUG_INFO',
   'HOME',
   'LD_PRELOAD',
   'LIBRARY_PATH',

@@ -9,6 +9,7 @@ import { shippedWithLocale } from '../calls/environment.ts'
 import { importsModules } from '../includes/module-inputs.ts'
 import { type ActionDescription, actionKey, isKeyComputableByReplicas } from './action-key.ts'
 import { failureLookup } from './cached-failures.ts'
+import type { Preprocess } from './file-macro-check.ts'
 import { layoutLookups } from './layout-lookups.ts'
 import type { DirectoryFacts } from './movable.ts'
 import { formAt, locationOf } from './project-location.ts'
@@ -49,15 +50,18 @@ export interface CompileKeys {
   readonly env: ReadonlyMap<string, string>
   /** Set if its directories may move. */
   readonly compileFacts?: DirectoryFacts | undefined
+  readonly preprocess?: Preprocess
 }
 
 /** A compile is looked up under its own key, under those of earlier versions, and in other directories. */
 export function compileIdentity(description: ActionDescription, keys: CompileKeys): CcIdentity {
   const own = identityOf(description, keys.compileFacts?.sharesDebugInfo)
-  const layouts = keys.compileFacts && layoutLookups(own, keys.compileFacts)
+  const layouts = keys.compileFacts && layoutLookups(own, keys.compileFacts, keys.preprocess)
   return {
     ...own,
     ...layouts,
+    ...(keys.compileFacts?.sharesDebugInfo &&
+      description.args.some((arg) => /^-g(?!0$)/.test(arg)) && { isInexact: true }),
     inDirectory: description.root ? () => compileIdentity({ ...description, root: undefined }, keys) : undefined,
     async *lookups(manifests) {
       yield own

@@ -12,10 +12,12 @@ import type { FoundElsewhere } from '../../../cache/previous-actions.ts'
 import { decodeAs } from '../../../protocols/cbor.ts'
 import { sharingAdvice } from '../sharing/advice.ts'
 import type { ActionDescription } from './action-key.ts'
+import { type FileMacroCheckInit, fileMacroCheck, type Preprocess } from './file-macro-check.ts'
 import { inLayout, type Layout, layoutOf } from './layout.ts'
 import { type DirectoryFacts, mappedFolders } from './movable.ts'
-import { compilePaths, examineDirectories } from './movable-directories.ts'
+import { compilePaths, examineDirectories, isFileNaming, type SharingObstacle } from './movable-directories.ts'
 import { formAt, locationOf } from './project-location.ts'
+import { isTemporary } from './temporary-directories.ts'
 
 const isKey = (value: unknown): value is ActionKey => isSha256(value)
 const texts = list(text, MANIFEST_MAX_BYTES)
@@ -29,6 +31,7 @@ const isLayoutManifest = fields({
   outputs: texts,
   checksums: added(texts),
 })
+type LayoutManifest = Shaped<typeof isLayoutManifest>
 
 /** Replicas keep the first manifest of a key. If its result is gone, the next compile uses the next of this many keys. */
 const MANIFESTS_MAX = 4
@@ -37,67 +40,118 @@ const MANIFESTS_MAX = 4
 export function layoutLookups(
   { key, description }: { readonly key: ActionKey; readonly description: ActionDescription },
   compileFacts: DirectoryFacts,
+  preprocess?: Preprocess,
 ) {
+  const { invocation, sharesDebugInfo } = compileFacts
   const examined = () =>
-    Tree.of(description.tree).layout(key, () => {
-      const paths = compilePaths(compileFacts)
-      const { movable, obstacles } = examineDirectories(compileFacts, paths)
-      return { layout: layoutOf(description, compileFacts, paths, movable), obstacles }
-    })
-  const own = lazy(() => {
-    const { layout } = examined()
-    return layout && { ...layout, key, site: locationOf(description) }
-  })
-  const isMapped = () => mappedFolders(compileFacts.invocation).length > 0
+    Tree.of(description.tree).layout(`${key} ${sharesDebugInfo}`, () => examineLayouts(description, compileFacts))
+  const own = lazy(() =>
+    examined().layouts.map((each) => ({
+      ...each,
+      layout: { ...each.layout, key, site: locationOf(description) },
+      check: fileMacroCheck({ ...each, family: invocation.family, preprocess }),
+    })),
+  )
+  type OwnLayout = ReturnType<typeof own>[number]
+  const isMapped = () => mappedFolders(invocation).length > 0
   /** Other machines have their sources elsewhere, and a project root that moves as a whole needs no manifest. */
-  const isShared = ({ directories }: Layout) =>
-    isMapped() ||
-    (directories.join() !== description.root &&
-      directories.some((each) => isBelow(description.tree.files[0]?.path ?? '', each)))
+  const isShared = ({ layout: { directories }, suspects }: OwnLayout) =>
+    // Elsewhere, a mention of `__FILE__` is too often a use to be worth the requests.
+    (suspects.length === 0 || sharesDebugInfo || suspects.some(isTemporary)) &&
+    (isMapped() ||
+      (directories.join() !== description.root &&
+        directories.some((each) => isBelow(description.tree.files[0]?.path ?? '', each))))
   /** Which of the keys a new manifest gets. */
   let free = 0
 
   return {
-    advice: (found: FoundElsewhere) => sharingAdvice(compileFacts, description.root, found, examined().obstacles),
+    advice(found: FoundElsewhere) {
+      const { obstacles, relaxed } = examined()
+      const isWaived = ({ cause, directory = '' }: SharingObstacle) =>
+        relaxed.includes(directory) && (cause === 'debug-info' || (found === 'nothing' && isTemporary(directory)))
+      return sharingAdvice(
+        compileFacts,
+        description.root,
+        found,
+        obstacles.filter((each) => !isWaived(each)),
+      )
+    },
 
     async *lookups({ recent, find, expectsMiss }: Manifests): AsyncIterable<Lookup> {
-      const layout = own()
-      if (layout === undefined) return
       const found = new Set<ActionKey>()
-      const lookupOf = (earlier: Shaped<typeof isLayoutManifest>): Lookup => {
+      async function* lookupsOf(
+        { layout, check }: OwnLayout,
+        earlier: LayoutManifest,
+        where?: Pick<Lookup, 'isLocal'>,
+      ) {
         const there = formAt(earlier.site, earlier.outputs)
+        let isWithheld = false
         const fromStored = (stored: CompileResult) => {
           found.add(earlier.key)
           const result = there.fromStored(stored)
-          return result && inLayout(result, earlier, layout, compileFacts)
+          const moved = result && inLayout(result, earlier, layout, compileFacts)
+          isWithheld = moved !== undefined && !check.allows(earlier, recent)
+          return isWithheld ? undefined : moved
         }
-        return { ...there, key: earlier.key, fromStored }
+        const lookup = { ...there, ...where, key: earlier.key, fromStored }
+        yield lookup
+        // The preprocessor runs only for a result that has passed all other checks.
+        if (!isWithheld) return
+        await check.run(recent)
+        if (check.allows(earlier, recent)) yield lookup
       }
-      const last = decodeManifest(recent?.find(layout.digest))
-      if (last !== undefined && last.key !== key) yield { ...lookupOf(last), isLocal: true }
-      if (!isShared(layout)) return
+      for (const each of own()) {
+        const last = decodeManifest(recent?.find(each.layout.digest))
+        if (last !== undefined && last.key !== key && !found.has(last.key))
+          yield* lookupsOf(each, last, { isLocal: true })
+      }
+      const shared = own().findLast(isShared)
+      if (shared === undefined) return
       // Prefix maps show that the user expects to share. Without them, a build that keeps missing asks for one in sixteen.
-      const isLocal = expectsMiss && !isMapped() && !layout.digest.startsWith('0')
+      const isLocal = expectsMiss && !isMapped() && !shared.layout.digest.startsWith('0')
       for (let index = 0; index < MANIFESTS_MAX; index += 1) {
         free = index
-        const earlier = decodeManifest(await find({ ...manifestAt(layout, index), isLocal }))
+        const earlier = decodeManifest(await find({ ...manifestAt(shared.layout, index), isLocal }))
         if (earlier === undefined || earlier.key === key) return
-        if (!found.has(earlier.key)) yield lookupOf(earlier)
+        if (!found.has(earlier.key)) yield* lookupsOf(shared, earlier)
         if (found.has(earlier.key)) break // If that result cannot move, neither could this compile's.
       }
       free = MANIFESTS_MAX
     },
 
     onRun(recent: RecentManifests): void {
-      const layout = own()
-      if (layout !== undefined) recent.remember(layout)
+      for (const { layout, suspects, check } of own()) {
+        recent.remember(layout)
+        // Beside the compile, so that the next build's hit waits for no preprocessor.
+        if (suspects.some(isTemporary)) void check.run(recent)
+      }
     },
 
     manifest({ isPrivate }: CompileResult): Manifest | undefined {
-      const layout = isPrivate || free === MANIFESTS_MAX ? undefined : own()
-      return layout && isShared(layout) ? { ...manifestAt(layout, free), bytes: encode(layout) } : undefined
+      const layout = isPrivate || free === MANIFESTS_MAX ? undefined : own().findLast(isShared)?.layout
+      return layout && { ...manifestAt(layout, free), bytes: encode(layout) }
     },
   }
+}
+
+/**
+ * The layout of the directories that surely may move, and then the relaxed one, if that has more. Both are needed, because a
+ * digest leads to one result, which under the relaxed one may turn out to be bound to another checkout.
+ */
+function examineLayouts(description: ActionDescription, compileFacts: DirectoryFacts) {
+  const paths = compilePaths(compileFacts)
+  const { movable, relaxed, obstacles } = examineDirectories(compileFacts, paths)
+  const suspects = relaxed.filter((directory) =>
+    obstacles.some((each) => each.directory === directory && isFileNaming(each)),
+  )
+  const facts = [...(description.facts ?? []), `relaxed ${suspects.map((directory) => relaxed.indexOf(directory))}`]
+  const strict = layoutOf(description, compileFacts, paths, movable)
+  const wider = relaxed.length > movable.length && layoutOf({ ...description, facts }, compileFacts, paths, relaxed)
+  const layouts: readonly Pick<FileMacroCheckInit, 'layout' | 'suspects'>[] = [
+    ...(strict ? [{ layout: strict, suspects: [] }] : []),
+    ...(wider ? [{ layout: wider, suspects }] : []),
+  ]
+  return { layouts, relaxed, obstacles }
 }
 
 function manifestAt({ digest }: Layout, index: number): Omit<Manifest, 'bytes'> {

@@ -130,6 +130,7 @@ export function inLayout(
     checksums,
     names: compileFacts.invocation.mode === 'object' ? lazy(() => recordedNames(from, to, compileFacts)) : undefined,
     family: compileFacts.invocation.family,
+    sharesDebugInfo: compileFacts.sharesDebugInfo && compileFacts.invocation.extraOutputs.length === 0,
   })
   const entered = to.directories.filter((directory, index) => directory !== from.directories[index])
   const macros = compileFacts.invocation.args.filter(

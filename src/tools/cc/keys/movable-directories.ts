@@ -55,6 +55,11 @@ export interface ExaminedDirectories {
    * its files. A macro's value does not keep it in place: whether that is used is decided when a result is found.
    */
   readonly movable: readonly string[]
+  /**
+   * Those, and the directories that only debug information binds, if the user accepts its old paths, or only a mention of
+   * `__FILE__`, which may never be expanded.
+   */
+  readonly relaxed: readonly string[]
   /** All that may bind the result to its directories, except to those of installed software. */
   readonly obstacles: readonly SharingObstacle[]
 }
@@ -67,17 +72,42 @@ export function examineDirectories(
     cause === 'argument' && compileFacts.invocation.mode === 'object' && definedMacro(detail)
   const obstacles = [...commonObstacles(compileFacts, paths)]
   const mayMove = obstacles.length === 0
-  const movable = candidates(compileFacts, paths).filter((directory) => {
+  const movable: string[] = []
+  const relaxed: string[] = []
+  for (const directory of candidates(compileFacts, paths)) {
     const isOwn = isBelow(compileFacts.cwd, directory) || !(isInstalled(`${directory}/`) || MEANINGFUL.test(directory))
     let isFree = mayMove
+    let isRelaxed = mayMove
     for (const obstacle of obstaclesOf(directory, compileFacts, paths)) {
-      isFree &&= Boolean(isMacro(obstacle))
+      if (!isMacro(obstacle)) {
+        isFree = false
+        isRelaxed &&= isOwn && mayBeWaived({ ...obstacle, directory }, compileFacts, paths)
+      }
       if (isOwn) obstacles.push({ ...obstacle, directory })
       else if (!isFree) break
     }
-    return isFree
-  })
-  return { movable, obstacles }
+    if (isFree) movable.push(directory)
+    if (isRelaxed) relaxed.push(directory)
+  }
+  return { movable, relaxed, obstacles }
+}
+
+/** Whether an obstacle is that the code may get at a path. */
+export function isFileNaming({ cause }: SharingObstacle): boolean {
+  return cause === 'file-macro' || cause === 'function-name'
+}
+
+function mayBeWaived(obstacle: SharingObstacle, compileFacts: DirectoryFacts, paths: CompilePaths): boolean {
+  const { invocation, naming, sharesDebugInfo } = compileFacts
+  const { language, extraOutputs } = invocation
+  // Preprocessed text does not show what a precompiled header holds.
+  if (paths.precompiled().length > 0) return false
+  // A debugger would look for a `.dwo` in the old directory.
+  if (obstacle.cause === 'debug-info') return sharesDebugInfo && extraOutputs.length === 0
+  if (!isFileNaming(obstacle) || isAssembly(language) || isPreprocessed(language)) return false
+  // In diagnostics, the path of a `#line` looks like an input's, but does not move.
+  const isInLine = naming.linePaths?.some((path) => path.includes(obstacle.directory ?? ''))
+  return !isInLine && isProved(compileFacts, 'fileNames')
 }
 
 export type CompilePaths = ReturnType<typeof compilePaths>
@@ -151,6 +181,7 @@ function candidates(
     ...paths.searched.map((path) => (isFile(path) ? folderOf(resolved(cwd, path)) : resolved(cwd, path))),
     folderOf(folderOf(resolved(cwd, compiler))),
     ...parentsReached(paths.withParents),
+    ...pathOptions(invocation.options).ofLinker.map((path) => resolved(cwd, path)),
   ]
   const build = outermost(all.filter((directory) => isBelow(cwd, directory) && !isBelow(source, directory)))
   return [...new Set([...build, ...mapped, ...outermost(all)])]
@@ -216,7 +247,7 @@ function* obstaclesOf(
   if (target !== undefined) yield { cause: 'path', detail: target }
   for (const { option, detail, map } of pathOptions(options).withSlash) {
     const isNamed = map ? map.to.startsWith(directory) : detail.includes(directory)
-    if (isNamed && pathOf(option) === undefined) yield { cause: 'argument', detail }
+    if (isNamed && (pathOf(option) ?? linkerDirectory(option)) === undefined) yield { cause: 'argument', detail }
     // Such a source names files in directives of its own, which the maps change too.
     const isMapped = map && (directory.startsWith(map.from) || map.from.includes(directory))
     if (isMapped && (isAssembly(language) || isPreprocessed(language))) yield { cause: 'language' }
@@ -240,15 +271,22 @@ const LITERAL_OPTIONS = [
 const pathOptions = oncePerObject((options: readonly ClassifiedOption[]) => ({
   searched: options.flatMap((option) => pathOf(option) ?? []),
   hasDwarf: hasDebugInfo(options) || options.some((option) => option.args[0]?.startsWith('-g') && isLiteral(option)),
-  /** Those that may hide a path in the result. */
+  ofLinker: options.flatMap((option) => linkerDirectory(option) ?? []),
+  /** Those that may hide a path in the result. Only compiles without a link move, so the linker's cannot. */
   doubtful: options.filter(
-    ({ paths, args }) => paths === undefined && prefixMap(args[0] ?? '')?.to.includes('=') !== false,
+    ({ stage, paths, args }) =>
+      stage !== 'link' && paths === undefined && prefixMap(args[0] ?? '')?.to.includes('=') !== false,
   ),
   /** Those that may name a directory or map one. */
   withSlash: options
     .map((option) => ({ option, detail: option.args.join(' '), map: prefixMap(option.args.join(' ')) }))
     .filter(({ detail, map }) => map !== undefined || detail.includes('/')),
 }))
+
+/** A directory of libraries. A compile at most warns that the option is unused. */
+function linkerDirectory({ stage, args }: ClassifiedOption): string | undefined {
+  return stage === 'link' ? /^(?:-L|-Wl,-rpath(?:-link)?[,=])(\/[^,:]*)$/.exec(args.join(''))?.[1] : undefined
+}
 
 function isLiteral({ args, paths }: ClassifiedOption): boolean {
   return paths === undefined && LITERAL_OPTIONS.some((pattern) => pattern.test(args.join(' ')))

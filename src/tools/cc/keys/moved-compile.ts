@@ -1,7 +1,8 @@
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { loaded } from '../../../base/data/content.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
-import { decompressedSections, type ElfSection, elfSections } from '../../../toolchain/formats/elf.ts'
+import { decompressedSections } from '../../../toolchain/formats/elf.ts'
+import { debugSections } from '../../../toolchain/formats/object-formats.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { movedBytes, movedMessages, movedOutputs } from '../../shared/path-map.ts'
 import { escaped, movedDependencies } from './moved-dependencies.ts'
@@ -116,14 +117,13 @@ const COLOURS = '(?:\u001b\\[[\\d;]*[mK])*'
  */
 const NAMED_FIRST = new RegExp(`^(${COLOURS}(?:In file included from | {2,}from )?${COLOURS})(/[^:\\n\u001b]*)`, 'gm')
 
-/** Whether `name` occurs in an object outside its debug sections. In a non-ELF file, every occurrence counts. */
+/** Whether `name` occurs in an object outside its debug sections. */
 export function namesOutsideDebugInfo(object: Buffer, name: string): boolean {
-  let sections: readonly ElfSection[] | undefined
+  let sections: readonly Uint8Array[] | undefined
   for (let at = object.indexOf(name); at !== -1; at = object.indexOf(name, at + 1)) {
-    sections ??= (elfSections(object) ?? []).filter((section) => section.name.startsWith('.debug_'))
+    sections ??= debugSections(object)
     const offset = object.byteOffset + at
-    if (!sections.some(({ bytes }) => offset >= bytes.byteOffset && offset < bytes.byteOffset + bytes.length))
-      return true
+    if (!sections.some((bytes) => offset >= bytes.byteOffset && offset < bytes.byteOffset + bytes.length)) return true
   }
   return false
 }

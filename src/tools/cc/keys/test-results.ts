@@ -39,8 +39,10 @@ function isMovable(bytes: Buffer, names: RandomNames): boolean {
   const isText = !bytes.includes(0)
   if (hasPlaceholder(bytes.toString('latin1'), names)) return false
   if (isText) return true
+  const sections = elfSections(bytes)
+  if (sections === undefined) return !names.some(([name]) => bytes.includes(name))
   // Some assemblers and linkers compress debug information without being asked.
-  if (elfSections(bytes)?.some(({ isCompressed }) => isCompressed)) return false
+  if (sections.some(({ isCompressed }) => isCompressed)) return false
   return !names.some(([name]) => namesOutsideDebugInfo(bytes, name))
 }
 

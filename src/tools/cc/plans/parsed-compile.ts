@@ -120,7 +120,8 @@ export class ParsedCompile {
       this.uncached = { reason, cause: this.noTree?.cause }
       return action
     }
-    const identity = compileIdentity(description, { env: call.env, compileFacts: tree.compileFacts })
+    const preprocess = () => this.check.preprocessed()
+    const identity = compileIdentity(description, { env: call.env, compileFacts: tree.compileFacts, preprocess })
     this.keyed = { tree, key: identity.key, inputs: tree.inputs }
     return { ...action, identity }
   }

@@ -1,3 +1,4 @@
+import { asBuffer } from '../../../base/data/bytes.ts'
 import { isPrecompiledName } from '../../../base/paths/file-name.ts'
 import { type Moment, whyNothingToStore, whyNotStored } from '../../../cache/cacheable.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
@@ -17,6 +18,7 @@ import type { CcComponents } from '../components.ts'
 import { importsModules } from '../includes/module-inputs.ts'
 import { actionKey } from '../keys/action-key.ts'
 import { concreteArgs, runsOtherPrograms } from './concrete-call.ts'
+import { queryPreprocessor } from './input-queries.ts'
 import type { PreprocessedKey } from './preprocessed-key.ts'
 import {
   filesOfRule,
@@ -85,6 +87,17 @@ export class ResultCheck {
     const mayAsk = isCompile && needsListing(invocation) && !hasOtherView(this.#components, call)
     const isDue = mayAsk && this.#components.scannerChecks.isDue(this.#optionSet())
     this.#listed = isDue ? listInputs(this.#components, call, invocation) : Promise.resolve([])
+  }
+
+  /** The preprocessed text, if it was made from the files that the key describes. Never rejects. */
+  async preprocessed(): Promise<string | undefined> {
+    const { call, invocation } = this.#init
+    if (hasOtherView(this.#components, call)) return undefined
+    this.watchInputs()
+    const { stopping } = this.#components.scannerChecks
+    const child = await queryPreprocessor(this.#components, call, invocation, ['-E', '-w'], stopping)
+    if (child?.exitCode !== 0 || child.overflowed || (await this.#change(undefined)) !== undefined) return undefined
+    return asBuffer(child.stdout).toString('latin1')
   }
 
   #optionSet(): string {

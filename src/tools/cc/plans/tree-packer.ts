@@ -137,7 +137,8 @@ export class TreePacker {
       return undefined
     }
     if (randomNames?.length && !mayBeRenamed(job, randomNames, built)) return undefined
-    const { precompiled, sharesDebugInfo = false } = this.#components
+    const { precompiled } = this.#components
+    const sharesDebugInfo = this.#components.sharesDebugInfo || env.get('HG_DEBUG_INFO') === 'shared'
     // A local-only action may itself be making a precompiled header, and would then wait for itself.
     const tree = await (localOnly ? precompiled.marked(built.tree) : precompiled.markedInTime(built.tree))
     const recordsTime = linked || outputs.some(isModuleInterface)

@@ -1,0 +1,44 @@
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
+import { FAMILIES } from '../families/families.ts'
+import { isStandardHeader } from '../includes/system-headers.ts'
+
+/**
+ * The directories whose paths a compile's code can get at, judging by its preprocessed text. The object cannot show that:
+ * it may hold only the length of `__FILE__`, a letter or a hash. No `#if` can test a path, so the answer is the same for
+ * all compiles with one layout digest.
+ */
+export function namedDirectories(
+  text: string,
+  family: CompilerFamily,
+  directories: readonly string[],
+): readonly string[] {
+  const hasPathsInTypes = !FAMILIES[family].outputs.mapsAllFileNames
+  // File names alternate with the code that follows their line markers.
+  const parts = text.split(LINE_MARKER)
+  const code = parts.filter((_, at) => at % 2 === 0).join('\n')
+  const namesFunction = (part: string, at: number) =>
+    at % 2 === 0 && FUNCTION_NAME.test(part) && !isStandardHeader(parts[at - 1] ?? '')
+  const isUnclear =
+    parts.length === 1 ||
+    LOCATION.test(code) ||
+    (hasPathsInTypes && parts.some(namesFunction)) ||
+    code.match(PRAGMA)?.some((pragma) => !PLAIN_PRAGMAS.some((pattern) => pattern.test(pragma.trim())))
+  // Compilers may escape bytes outside ASCII, so only the part before them is sure to appear.
+  return isUnclear ? directories : directories.filter((directory) => code.includes(directory.replace(/[^ -~].*/s, '')))
+}
+
+const LINE_MARKER = /^# \d+ "((?:[^"\\\n]|\\.)*)"(?: \d)*$/m
+/** As a default argument, these give the file of the caller, which may be in any directory. */
+const LOCATION = /__builtin_FILE|source_location/
+/** clang names a lambda or an unnamed type after its file, and a template may get it from any directory. */
+const FUNCTION_NAME = /__PRETTY_FUNCTION__|_FUNCSIG|__builtin_dump_struct/
+
+const PRAGMA = /(?<=^[ \t]*#[ \t]*pragma\b).*/gm
+/** Any other pragma may take an expression whose macros only the compiler expands: `#pragma unroll sizeof NAME`. */
+const PLAIN_PRAGMAS = [
+  /^(?:GCC|clang) +(?:diagnostic|visibility|system_header|poison|push_options|pop_options|ivdep|assume_nonnull)\b/,
+  /^(?:once|STDC|message|warning|mark|region|endregion|push_macro|pop_macro|weak|redefine_extname|pack)\b/,
+  /^(?:GCC +)?(?:target|optimize|unroll|nounroll)(?:"[^"\\]*"|[\d\s(),])*$/,
+  // The preprocessor expands these if they have any effect.
+  /^omp\b/,
+]
