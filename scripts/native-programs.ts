@@ -44,7 +44,7 @@ const NATIVE: readonly NativeProgram[] = [
     name: 'sandbox',
     kind: 'program',
     sources: (platform) => {
-      if (platform === 'linux') return ['src/sandbox/*.c']
+      if (platform === 'linux') return ['src/sandbox/*.c', 'src/observer/{tracer,system-calls}.c']
       if (platform !== 'win32') return ['src/sandbox/elsewhere/*.c']
       const parts = ['command-line', 'fatal', 'programs', 'wide'].map((name) => `${ON_WINDOWS}/${name}.c`)
       return ['src/sandbox/windows/*.c', ...parts, 'src/launcher/printable.c', 'src/launcher/text.c']
@@ -77,8 +77,8 @@ const NATIVE: readonly NativeProgram[] = [
   {
     name: 'observe',
     kind: 'program',
-    sources: (platform) => (platform === 'linux' ? ['src/observer/{observe,system-calls}.c'] : []),
-    without: 'Rust programs and crates that load macros are then not cached',
+    sources: (platform) => (platform === 'linux' ? ['src/observer/{observe,tracer,system-calls}.c'] : []),
+    without: 'unknown options, Rust programs and crates that load macros are then not cached',
   },
   {
     name: 'observe.so',
@@ -86,7 +86,7 @@ const NATIVE: readonly NativeProgram[] = [
     sources: (platform) => (platform === 'linux' ? ['src/observer/library-calls.c'] : []),
     // Like follow.so, it has to load with the C library of any toolchain.
     flags: ['-nostdlib', '-fno-stack-protector', '-U_FORTIFY_SOURCE'],
-    without: 'Rust programs and crates that load macros are then not cached',
+    without: 'unknown options, Rust programs and crates that load macros are then not cached',
   },
 ]
 

@@ -13,7 +13,7 @@ import { BUILD_METRICS, type ProjectSource, projectWork, timeBuild } from '../ti
 import { smallRedis, smallRedisWords } from '../workloads/small-redis.ts'
 
 const BUILDERS = [plain, ccache, hybridgrid, released]
-const CONFIGURERS = [plain, hybridgrid]
+const PLAIN_AND_OURS = [plain, hybridgrid]
 /** A node keeps what was built once nobody has called for half a second; for redis that takes one. */
 const REST_MS = 5_000
 
@@ -24,11 +24,22 @@ const curlConfigure: ProjectSource = {
   command: ['./configure', '--without-ssl', '--disable-ldap', '--quiet'],
 }
 
+/** The allowlist lacks this spelling of `-fsigned-char`, so every compile runs under the observer. */
+const observedYamlCpp: ProjectSource = {
+  name: 'yaml-cpp',
+  version: '0.7',
+  command: [
+    'sh',
+    '-c',
+    'cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Release -DYAML_CPP_BUILD_TESTS=OFF -DCMAKE_CXX_FLAGS=--signed-char && ninja -C build -j2',
+  ],
+}
+
 /** What hybridgrid costs where it cannot help. */
 export const noPeers: Suite = {
   name: 'no-peers',
   title: 'Without peers',
-  question: `The first build of ${smallRedisWords('-O1')}, and a configure script, on a single machine. A ratio below 1 against the plain run is noise. The CPU times in the raw data include the ${REST_MS / 1000} s after the build, when the node stores results.`,
+  question: `The first build of ${smallRedisWords('-O1')}, a configure script, and CMake and ninja for yaml-cpp with an unlisted option, on a single machine. A ratio below 1 against the plain run is noise. The CPU times in the raw data include the ${REST_MS / 1000} s after the build, when the node stores results.`,
   quick: {
     title: 'Without peers',
     question:
@@ -36,7 +47,7 @@ export const noPeers: Suite = {
   },
   rounds: { full: 3, quick: 2 },
   contenders: BUILDERS,
-  packages: { 'dpkg-source': 'dpkg-dev' },
+  packages: { 'dpkg-source': 'dpkg-dev', cmake: 'cmake', ninja: 'ninja-build', 'g++': 'g++' },
   run: (options) =>
     onField({ hosts: 1, jobs: 2 }, async function* (deployments, field) {
       const project = options.quick ? lua('gcc') : smallRedis('-O1')
@@ -44,7 +55,9 @@ export const noPeers: Suite = {
       yield* tables(deployments, field, { ...build, contenders: BUILDERS }, options)
       if (options.quick) return
       const configure = { project: curlConfigure, title: 'first ./configure of curl', added: [] }
-      yield* tables(deployments, field, { ...configure, contenders: CONFIGURERS }, options)
+      yield* tables(deployments, field, { ...configure, contenders: PLAIN_AND_OURS }, options)
+      const observed = { project: observedYamlCpp, title: 'first observed build of yaml-cpp', added: [] }
+      yield* tables(deployments, field, { ...observed, contenders: PLAIN_AND_OURS }, options)
     }),
 }
 

@@ -207,7 +207,7 @@ export const COMMON_REASONS = {
     remedy: 'Some compiles need a peer with the same platform, compiler and hybridgrid version.',
   },
   'declined-before': {
-    why: 'the other machines have just declined a compile with the same options',
+    why: 'the other machines do not take its options, or have just declined them',
     brief: 'with options that peers decline',
     remedy: 'These options need a peer with a sandbox and the same platform, compiler and hybridgrid version.',
   },

@@ -19,6 +19,8 @@ export interface RunRequest {
   readonly tree?: RunTree
   /** Files to create before the run, relative to `cwd` or absolute. `mtimeSeconds` is a Unix time. */
   readonly files: readonly { readonly path: string; readonly bytes: Uint8Array; readonly mtimeSeconds?: number }[]
+  /** Runs it under the observer, whose log is the output `OBSERVER_LOG`. Only the full sandbox can do that. */
+  readonly isObserved?: boolean
   /** Extra directories to create, relative to `cwd` or absolute. */
   readonly folders?: readonly string[]
   /** Files to return if they exist, relative to `cwd` or absolute. */

@@ -30,6 +30,10 @@ export type UncachedReason =
   | 'terminal'
   | 'outputs-unclear'
   | 'messages-unrepeatable'
+  | 'side-effect'
+  | 'unobserved'
+  | 'tracing-refused'
+  | 'reports-times'
   | 'no-room'
   | 'unproven'
 

@@ -13,6 +13,7 @@
 #define LIBRARY_VARIABLE "HG_WRAPPER_LIBRARY"
 #define LOCAL_SLOTS_EXTRA 1
 #define NODE_STOPPED "the node stopped during the build; compiles ran locally while it was down"
+#define PLUGIN_TRAPS_VARIABLE "HG_TRAPPED_PLUGIN_IMPORTS"
 #define PRELOAD_VARIABLE "HG_PRELOAD"
 #define RESTORE_OPTION "--restore-process-state"
 #define SOCKET_NAME "agent.sock"

@@ -100,7 +100,10 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
 
 /** Adds what tools see of the settings to the node's state. The program's time tells two builds of one version apart. */
 export function noteSettings({ settings, version, nodeState }: NodeBasics): void {
-  const { cacheSize, compatible, sharedDebugInfo } = settings
+  const { safeOptions, cacheSize, compatible, sharedDebugInfo } = settings
   const installed = ifThere(() => statSync(process.argv[1] ?? '').mtimeMs)
-  nodeState.add(SETTINGS_STATE, JSON.stringify([version, installed, cacheSize, compatible, sharedDebugInfo]))
+  nodeState.add(
+    SETTINGS_STATE,
+    JSON.stringify([version, installed, safeOptions, cacheSize, compatible, sharedDebugInfo]),
+  )
 }

@@ -60,7 +60,17 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   }
   const all = () => toolchains.ofAllTools()
   const fitness = new WorkerHealth({ clock, log, runner, toolchains: { all }, prove: sandboxProof(proved), changed })
-  const host = { ...basics, ...parts, processes, toolchains, blobs: cache.blobs, scratchFolder: proved.temporaryFolder }
+  const { meshKey, safeOptions } = basics.settings
+  const unlisted = { safeOptions, observes: meshKey !== undefined && runner.sandbox.kind === 'namespaces' }
+  const host = {
+    ...basics,
+    ...parts,
+    ...unlisted,
+    processes,
+    toolchains,
+    blobs: cache.blobs,
+    scratchFolder: proved.temporaryFolder,
+  }
   const tools = forEachTool((tool) => tool.worker(host))
   const identified = identifyOnDemand({ ...parts, toolchains })
   basics.flushes.add(identified)
@@ -103,7 +113,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   ])
   stops.add(() => Promise.all([worker.stop(), fitness.stop()]))
   /** The toolchains to announce: installed, equivalent and shipped ones. */
-  const offered = (): Pick<NodeDescription, 'toolchains' | 'tools' | 'withdrawn'> => {
+  const offered = (): Pick<NodeDescription, 'toolchains' | 'tools' | 'withdrawn' | keyof typeof unlisted> => {
     const usable = {
       installed: fitness.offered(),
       shipped: shipping.shipped?.offered() ?? [],
@@ -114,7 +124,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     const others = Object.fromEntries(
       TOOL_NAMES.filter((tool) => tool !== DEFAULT_TOOL).map((tool) => [tool, idsOf(tool)]),
     )
-    return { toolchains: [], ...tools[DEFAULT_TOOL].announce?.(usable), tools: others }
+    return { toolchains: [], ...tools[DEFAULT_TOOL].announce?.(usable), tools: others, ...unlisted }
   }
   const start = () => Promise.all([...Object.values(tools).map((tool) => tool.start?.()), shipping.shipped?.start()])
   return { worker, fitness, shipping, offered, start }

@@ -1,7 +1,10 @@
 /*
- * Preloaded into rustc, to report what system calls do not show: which libraries it loads, and which of them asks for a
- * variable, a directory's path or a file's metadata. A report is the lookup of a path that cannot exist, which observe.c
- * logs like any other.
+ * Preloaded into a compiler, to report what system calls do not show: which libraries it loads, and which of them asks for
+ * a variable, the date, a directory's path or a file's metadata. A report is the lookup of a path that cannot exist, which
+ * observe.c logs like any other.
+ *
+ * TRAPS_VARIABLE names Rust's macros and their imports, and only the first process is examined. PLUGIN_TRAPS_VARIABLE names
+ * only imports: they are trapped in each library that any of the processes loads after its start.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -12,8 +15,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "import-traps.h"
@@ -22,7 +27,7 @@
 #define EXPORTED __attribute__((visibility("default")))
 #define CALLER ((uintptr_t)__builtin_return_address(0))
 
-static bool is_loaded;
+static bool is_loaded, finds_plugins;
 static const char *trapped_names;
 
 /* The library and the segment that hold an address. `name` is NULL if there is none. */
@@ -70,6 +75,11 @@ static void report(const char *what, const char *library, const char *detail) {
   errno = error;
 }
 
+/* Compilers with plugins ask these things thousands of times, and their results stay in one directory anyway. */
+static void report_for_macros(const char *what, uintptr_t caller) {
+  if (!finds_plugins) report(what, place_of(caller).name, "");
+}
+
 static char *value_of(const char *name) {
   size_t length = strlen(name);
   for (char **variable = environ; variable != NULL && *variable != NULL; variable++) {
@@ -78,14 +88,27 @@ static char *value_of(const char *name) {
   return NULL;
 }
 
-/* observe.c has put this library last in LD_PRELOAD. */
+static int report_linked(struct dl_phdr_info *library, size_t size, void *data) {
+  (void)size, (void)data;
+  report("linked", file_name(library->dlpi_name), library->dlpi_name);
+  return 0;
+}
+
 __attribute__((constructor)) static void begin(void) {
+  is_loaded = true;
+  trapped_names = value_of(PLUGIN_TRAPS_VARIABLE);
+  finds_plugins = trapped_names != NULL;
+  if (finds_plugins) {
+    report("program", "", (const char *)getauxval(AT_EXECFN));
+    dl_iterate_phdr(report_linked, NULL);
+    return;
+  }
+  /* observe.c has put this library last in LD_PRELOAD. */
   char *preload = value_of("LD_PRELOAD"), *own = preload == NULL ? NULL : strrchr(preload, ':');
   if (own == NULL) unsetenv("LD_PRELOAD");
   else *own = '\0';
   trapped_names = value_of(TRAPS_VARIABLE);
   unsetenv(TRAPS_VARIABLE);
-  is_loaded = true;
 }
 
 static int report_library(struct dl_phdr_info *library, size_t size, void *data) {
@@ -98,11 +121,23 @@ static int report_library(struct dl_phdr_info *library, size_t size, void *data)
 }
 
 /* rustc never unloads a macro. */
-__attribute__((destructor)) static void end(void) { dl_iterate_phdr(report_library, NULL); }
+__attribute__((destructor)) static void end(void) {
+  if (!finds_plugins) dl_iterate_phdr(report_library, NULL);
+}
 
 EXPORTED char *getenv(const char *name) {
-  report("variable", place_of(CALLER).name, name);
+  /* The constructors of other libraries run before this one's. */
+  bool is_early = !is_loaded && value_of(PLUGIN_TRAPS_VARIABLE) != NULL;
+  report("variable", is_early ? "" : place_of(CALLER).name, name);
   return value_of(name);
+}
+
+/* gcc and clang call this to expand `__DATE__`, `__TIME__` and `__TIMESTAMP__`, and the GNU assembler to date a listing. */
+EXPORTED struct tm *localtime(const time_t *seconds) {
+  static struct tm parts;
+  report("date", "", "");
+  tzset();
+  return localtime_r(seconds, &parts);
 }
 
 #ifdef __GLIBC__
@@ -111,12 +146,12 @@ extern char *__getcwd_chk(char *, size_t, size_t);
 extern char *__realpath_chk(const char *, char *, size_t);
 
 EXPORTED char *getcwd(char *buffer, size_t size) {
-  report("directory", place_of(CALLER).name, "");
+  report_for_macros("directory", CALLER);
   return __getcwd_chk(buffer, size, size);
 }
 
 EXPORTED char *realpath(const char *path, char *resolved) {
-  report("directory", place_of(CALLER).name, "");
+  report_for_macros("directory", CALLER);
   return __realpath_chk(path, resolved, PATH_MAX);
 }
 #endif
@@ -154,7 +189,7 @@ EXPORTED int statx(int folder, const char *path, int flags, unsigned mask, void 
 /* On the processors that can be observed, glibc's `struct stat64` is the kernel's. */
 #if defined(__GLIBC__) && CAN_OBSERVE
 static int query(uintptr_t caller, int folder, const char *path, void *result, int flags) {
-  report("metadata", place_of(caller).name, "");
+  report_for_macros("metadata", caller);
   return (int)(path == NULL ? syscall(SYS_fstat, folder, result) : syscall(SYS_newfstatat, folder, path, result, flags));
 }
 
@@ -236,7 +271,8 @@ static bool set_traps(const struct place *library, long table_tag, long size_tag
 /* A library calls this hook for profilers after it has been relocated, and before its own constructors. */
 EXPORTED void __gmon_start__(void) {
   struct place library = place_of(CALLER);
-  if (!is_trapped(library.name) || dynamic_value(&library, DT_RELASZ) == 0) return;
+  bool is_plugin = finds_plugins && library.name != NULL && library.name[0] != '\0';
+  if (!(is_plugin || is_trapped(library.name)) || dynamic_value(&library, DT_RELASZ) == 0) return;
   if (set_traps(&library, DT_RELA, DT_RELASZ) && set_traps(&library, DT_JMPREL, DT_PLTRELSZ)) report("trapped", library.name, "");
 }
 #endif

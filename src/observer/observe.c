@@ -5,17 +5,16 @@
  */
 #define _GNU_SOURCE
 #include <dirent.h>
-#include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "import-traps.h"
 #include "system-calls.h"
+#include "tracer.h"
 
 /*
  * A macro with trapped imports may start any program, such as a debugger or sudo, which must not be traced. A filter
@@ -34,37 +33,16 @@ static bool close_all_but(int kept) {
   return closedir(all) == 0;
 }
 
-/* Stays until the last descendant has ended, because their filtered calls would fail without a tracer. */
-static void follow(pid_t program, FILE *log) {
-  for (;;) {
-    int status;
-    pid_t thread = waitpid(-1, &status, __WALL);
-    if (thread < 0 && errno != EINTR) return;
-    if (thread < 0 || !WIFSTOPPED(status)) continue;
-    int event = status >> 16, signal = WSTOPSIG(status);
-    bool is_call = event == PTRACE_EVENT_SECCOMP || signal == (SIGTRAP | 0x80);
-    /* If `exec` fails, the macro's code goes on and needs the tracer for its traps. So it is released late if possible. */
-    bool starts_program = is_call ? record_call(log, program, thread) : event == PTRACE_EVENT_EXEC;
-    bool is_released = starts_program && !is_filtered && is_of_macro(program, thread);
-    bool is_suspended = event == PTRACE_EVENT_STOP && signal != SIGTRAP;
-    if (is_call || event != 0 || (signal == SIGSEGV && record_import(log, thread))) signal = 0;
-    if (is_released) ptrace(PTRACE_DETACH, thread, NULL, NULL);
-    else if (is_suspended) ptrace(PTRACE_LISTEN, thread, NULL, NULL);
-    else ptrace(is_filtered ? PTRACE_CONT : PTRACE_SYSCALL, thread, NULL, (void *)(long)signal);
-  }
-}
-
 static void trace(pid_t program, int channel, const char *path) {
-  const long options = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK |
-                       PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
   char byte;
   setsid(); /* Signals for the build must not stop or end it. */
   signal(SIGXFSZ, SIG_IGN);
   if (!close_all_but(channel) || read(channel, &byte, 1) != 1) return;
   FILE *log = fopen(path, "wx");
-  if (log == NULL || ptrace(PTRACE_SEIZE, program, NULL, (void *)options) < 0) return;
+  if (log == NULL || !attach_to(program)) return;
   if (!is_filtered && ptrace(PTRACE_INTERRUPT, program, NULL, NULL) < 0) return;
-  if (send(channel, "", 1, MSG_NOSIGNAL) == 1) follow(program, log);
+  if (getenv(PLUGIN_TRAPS_VARIABLE) != NULL) omit_repeated_records();
+  if (send(channel, "", 1, MSG_NOSIGNAL) == 1) follow(program, log, is_filtered);
 }
 
 static bool start_tracer(const char *path) {
@@ -92,7 +70,10 @@ int main(int argc, char **argv) {
   if (argc < 4) return 2;
   is_filtered = getenv(TRAPS_VARIABLE) == NULL;
   bool is_traced = CAN_OBSERVE && start_tracer(argv[1]) && (!is_filtered || filter_calls());
-  if (!is_traced || argv[2][0] == '\0' || !preload(argv[2])) unsetenv(TRAPS_VARIABLE);
+  if (!is_traced || argv[2][0] == '\0' || !preload(argv[2])) {
+    unsetenv(TRAPS_VARIABLE);
+    unsetenv(PLUGIN_TRAPS_VARIABLE);
+  }
   execv(argv[3], argv + 3);
   perror(argv[3]);
   return 127;

@@ -3,18 +3,30 @@ import { inFolder } from '../base/paths/file-name.ts'
 
 // Each record of the observer's log is two letters and a text, ended by NUL. Mirrored in observer/system-calls.c.
 
-const KINDS = { o: 'open', s: 'look-up', w: 'write', m: 'make-folder', x: 'execute', c: 'other-call' } as const
+const KINDS = {
+  o: 'open',
+  s: 'look-up',
+  w: 'write',
+  m: 'make-folder',
+  x: 'execute',
+  c: 'other-call',
+  r: 'routine-call',
+} as const
 const FOUND = { f: 'file', d: 'folder', '?': 'other', '-': 'nothing' } as const
 const IMPORT = 'i'
+const REMAINING = 'k'
 const END = '\0e-\0'
 const REPORT = /^\/dev\/null\/(\w+)\/([^/]*)\/(.*)$/s
+
+/** A link of a large program takes some 100,000 records. */
+export const LOG_MAX_BYTES = 64 * 1024 * 1024
 
 /** A system call of the observed program or one of its descendants. */
 export interface Access {
   readonly kind: (typeof KINDS)[keyof typeof KINDS]
   /** What was at the path before the call. */
   readonly found: (typeof FOUND)[keyof typeof FOUND]
-  /** For `other-call`, the number of the call. */
+  /** For a call without a path, the number of the call. */
   readonly path: string
 }
 
@@ -32,6 +44,8 @@ export interface ObserverLog {
   readonly reports: readonly Report[]
   /** The trapped imports that macros have used. `environ` is listed for each use. */
   readonly usedImports: readonly string[]
+  /** The written paths that still existed at the end. Only a log without repeated records has them. */
+  readonly remaining: readonly string[]
   /** Whether the program has ended, nothing is missing, and all paths are UTF-8. */
   readonly isComplete: boolean
 }
@@ -42,14 +56,33 @@ export function parseLog(bytes: Uint8Array, cwd: string): ObserverLog {
   const accesses: Access[] = []
   const reports: Report[] = []
   const usedImports: string[] = []
+  const remaining: string[] = []
   for (const record of log.split('\0').slice(0, -1)) {
     const [kind, found, text] = [named(KINDS, record.charAt(0)), named(FOUND, record.charAt(1)), record.slice(2)]
     const [, topic, library = '', detail = ''] = REPORT.exec(text) ?? []
     if (record.startsWith(IMPORT)) usedImports.push(text)
+    else if (record.startsWith(REMAINING)) remaining.push(inFolder(cwd, text))
     else if (topic !== undefined) reports.push({ topic, library, detail, next: accesses.length })
-    else if (kind && found) accesses.push({ kind, found, path: kind === 'other-call' ? text : inFolder(cwd, text) })
+    else if (kind && found) accesses.push({ kind, found, path: hasPath({ kind }) ? inFolder(cwd, text) : text })
   }
-  return { accesses, reports, usedImports, isComplete: log.endsWith(END) && !log.includes('\ufffd') }
+  return { accesses, reports, usedImports, remaining, isComplete: log.endsWith(END) && !log.includes('\ufffd') }
+}
+
+/** A routine call is one that any compiler makes, such as waiting for a child. */
+export function hasPath({ kind }: Pick<Access, 'kind'>): boolean {
+  return kind !== 'other-call' && kind !== 'routine-call'
+}
+
+/** A complete log without reports. */
+export function encodeLog({ accesses, remaining }: Pick<ObserverLog, 'accesses' | 'remaining'>): Uint8Array {
+  const letterOf = new Map([...Object.entries(KINDS), ...Object.entries(FOUND)].map(([letter, name]) => [name, letter]))
+  const records = accesses.map(({ kind, found, path }) => `${letterOf.get(kind)}${letterOf.get(found)}${path}`)
+  return Buffer.from([...records, ...remaining.map((path) => `${REMAINING}-${path}`)].join('\0') + END)
+}
+
+/** Whether a path leads to one of the kernel's files, whose contents depend on who asks. */
+export function isOfKernel(path: string): boolean {
+  return /^\/(?:proc|sys|dev(?!\/shm))(?:\/|$)/.test(path)
 }
 
 function named<Name>(names: Readonly<Record<string, Name>>, letter: string): Name | undefined {

@@ -9,6 +9,7 @@
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <search.h>
 #include <signal.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -45,6 +46,17 @@ static const int HARMLESS[] = {
   SYS_restart_syscall,
 #ifdef SYS_poll
   SYS_poll,
+#endif
+};
+
+/* What any compiler does to start, to run its stages, and to name and write its files. */
+static const int ROUTINE[] = {
+  SYS_set_tid_address, SYS_prlimit64, SYS_getrlimit, SYS_setrlimit, SYS_sysinfo, SYS_uname, SYS_getrusage, SYS_times,
+  SYS_pipe2, SYS_dup, SYS_dup3, SYS_wait4, SYS_waitid, SYS_exit_group, SYS_getpid, SYS_getppid, SYS_getpgid, SYS_getuid,
+  SYS_geteuid, SYS_getgid, SYS_getegid, SYS_getrandom, SYS_clock_gettime, SYS_gettimeofday, SYS_umask, SYS_fchmod,
+  SYS_ftruncate, SYS_fallocate, SYS_fadvise64, SYS_fstatfs, SYS_chdir,
+#ifdef SYS_vfork
+  SYS_vfork, SYS_fork, SYS_pipe, SYS_dup2, SYS_arch_prctl, SYS_getpgrp, SYS_time,
 #endif
 };
 
@@ -103,7 +115,37 @@ static bool is_privileged(const char *path) {
   return (file.st_mode & (S_ISUID | S_ISGID)) != 0 || getxattr(path, "security.capability", NULL, 0) > 0;
 }
 
-static void record(FILE *log, char kind, char found, const char *text) { fprintf(log, "%c%c%s%c", kind, found, text, '\0'); }
+static bool omits_repeats;
+/* A search tree of the records so far. */
+static void *logged;
+static FILE *ending_log;
+
+void omit_repeated_records(void) { omits_repeats = true; }
+
+static int compare_records(const void *one, const void *other) { return strcmp(one, other); }
+
+static bool is_repeated(char kind, char found, const char *text) {
+  char *whole;
+  if (asprintf(&whole, "%c%c%s", kind, found, text) < 0) return is_incomplete = true;
+  char **first = tsearch(whole, &logged, compare_records);
+  if (first != NULL && *first == whole) return false;
+  free(whole);
+  if (first == NULL) is_incomplete = true;
+  return true;
+}
+
+static void record(FILE *log, char kind, char found, const char *text) {
+  if (!omits_repeats || !is_repeated(kind, found, text)) fprintf(log, "%c%c%s%c", kind, found, text, '\0');
+}
+
+/* Tells the files that a program has left behind from its temporary ones. */
+static void record_if_remaining(const void *node, VISIT visit, int depth) {
+  const char *whole = *(char *const *)node;
+  struct stat file;
+  (void)depth;
+  if ((visit == postorder || visit == leaf) && (whole[0] == 'w' || whole[0] == 'm') && lstat(whole + 2, &file) == 0)
+    fprintf(ending_log, "k-%s%c", whole + 2, '\0');
+}
 
 /* The string may end just before an unmapped page, so it is read in two parts. */
 static bool read_string(pid_t thread, uint64_t address, char text[PATH_MAX]) {
@@ -146,10 +188,15 @@ static bool record_paths(FILE *log, pid_t thread, const struct call *call) {
   return has_path;
 }
 
-static bool is_harmless(const struct call *call) {
-  for (size_t i = 0; i < COUNT(HARMLESS); i++) {
-    if ((uint64_t)HARMLESS[i] == call->number) return true;
+static bool is_among(const struct call *call, const int *numbers, size_t count) {
+  for (size_t i = 0; i < count; i++) {
+    if ((uint64_t)numbers[i] == call->number) return true;
   }
+  return false;
+}
+
+static bool is_harmless(const struct call *call) {
+  if (is_among(call, HARMLESS, COUNT(HARMLESS))) return true;
   uint32_t request = (uint32_t)call->args[1];
   if (call->number == SYS_ioctl) return request == TCGETS || request == GET_TERMINAL || request == TIOCGWINSZ;
   /* Hash tables and malloc seed themselves with flags that keep them from blocking. */
@@ -174,12 +221,14 @@ bool record_call(FILE *log, pid_t program, pid_t thread) {
   needs_privileges = false;
   if (record_paths(log, thread, &call)) return needs_privileges;
   if (call.number == SYS_exit_group && syscall(SYS_tgkill, program, thread, 0) == 0) {
+    ending_log = log;
+    twalk(logged, record_if_remaining);
     if (!is_incomplete && !ferror(log)) record(log, 'e', '-', "");
     fflush(log);
     return false;
   }
   snprintf(number, sizeof number, "%d", (int)call.number);
-  record(log, 'c', '-', number);
+  record(log, is_among(&call, ROUTINE, COUNT(ROUTINE)) ? 'r' : 'c', '-', number);
   return false;
 }
 
@@ -210,6 +259,7 @@ bool record_import(FILE *log, pid_t thread) {
 }
 #else
 bool filter_calls(void) { return false; }
+void omit_repeated_records(void) {}
 bool is_of_macro(pid_t program, pid_t process) { return (void)program, (void)process, false; }
 bool record_call(FILE *log, pid_t program, pid_t thread) { return (void)log, (void)program, (void)thread, false; }
 bool record_import(FILE *log, pid_t thread) { return (void)log, (void)thread, false; }

@@ -15,6 +15,9 @@
 /* Stops this process and its descendants for the tracer at every call that is not known to be harmless. */
 bool filter_calls(void);
 
+/* Keeps the log short, for a reader that needs only the first of equal records. It then ends with the files left behind. */
+void omit_repeated_records(void);
+
 /* Logs the call at which `thread` has stopped, unless it is harmless. Returns whether it starts a privileged program. */
 bool record_call(FILE *log, pid_t program, pid_t thread);
 

@@ -1,5 +1,6 @@
 import { added, amount, count, countUpTo, flag, list, type Shape } from '../base/data/shape.ts'
 import { NAME_MAX_LENGTH, SLOTS_MAX, TOOLCHAINS_MAX, VERSION_TEXT_MAX_LENGTH } from '../base/limits/limits.ts'
+import { isSafeOptions } from '../base/programs/safe-options.ts'
 import { TOOL_NAMES, type ToolName } from '../base/programs/tool-names.ts'
 import { isProgramList, isToolchainId, isToolchainPath } from '../toolchain/shipping/inventory.ts'
 import type { ToolchainId } from '../toolchain/toolchain.ts'
@@ -127,6 +128,10 @@ export const ANNOUNCEMENT = map({
   scansModules: addedFlag,
   /** Whether it checks the `decision` of a compile request, and knows `calledAs`. Versions before 0.6 do not. */
   confirmsDecisions: addedFlag,
+  /** Whether it runs compiles with unlisted options under the observer. Versions before 0.8 do not. */
+  observes: optional(flag, 'omitted'),
+  /** The unlisted options for which its owner has vouched. */
+  safeOptions: optional(isSafeOptions, 'omitted'),
   /** Whether it serves toolchain descriptions, so that nodes on other platforms can offer equivalent toolchains. */
   tellsCompilers: addedFlag,
   /** Whether compiles for peers currently fail on it, in which case it has no slots. */

@@ -33,6 +33,9 @@ import { ENTRY_NUMBERS, TREE_ENTRY } from './tree-entries.ts'
 /** Spec: docs/protocols/compile.md. One request at a time per session; sessions are reused. */
 export const COMPILE_PROTOCOL = '/hybridgrid/compile/1.0.0'
 
+/** A request that lists this among its outputs runs under the observer, and may have options beyond the allowlist. */
+export const OBSERVER_LOG = '/.hybridgrid-observed'
+
 /** The client may run Windows even if this node does not. */
 const isFolder: Shape<string> = (value): value is string => isAbsolutePath(value) || (isPath(value) && isOnDrive(value))
 /** A name without a slash would be looked up in PATH. */

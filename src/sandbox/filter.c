@@ -26,7 +26,7 @@ static const int REFUSED_CALLS[] = {
 #ifdef SYS_shmget /* Segments would outlive the run. */
   SYS_shmget, SYS_semget, SYS_msgget, SYS_mq_open,
 #endif
-  SYS_ptrace, SYS_process_vm_readv, SYS_process_vm_writev, SYS_kcmp,
+  SYS_process_vm_writev, SYS_kcmp,
   SYS_add_key, SYS_request_key, SYS_keyctl,
   SYS_bpf, SYS_perf_event_open, SYS_userfaultfd, SYS_fanotify_init,
   SYS_io_setup, SYS_name_to_handle_at, SYS_open_by_handle_at,
@@ -39,23 +39,28 @@ static const int REFUSED_CALLS[] = {
 /* clang-format on */
 
 #define REFUSED_COUNT (sizeof REFUSED_CALLS / sizeof REFUSED_CALLS[0])
-#endif
 
-int filter_system_calls(void) {
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return -1;
-#ifdef FILTER_ARCH
+static const int TRACING_CALLS[] = {SYS_ptrace, SYS_process_vm_readv};
+
+/* Takes at most REFUSED_COUNT calls. */
+static int refuse(const int *calls, size_t count) {
   struct sock_filter code[REFUSED_COUNT + 7], *next = code;
   *next++ = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, arch));
-  *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, FILTER_ARCH, 0, REFUSED_COUNT + 3); /* A foreign ABI. */
+  *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, FILTER_ARCH, 0, (uint8_t)(count + 3)); /* A foreign ABI. */
   *next++ = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr));
-  *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, 0x40000000, REFUSED_COUNT + 1, 0); /* x32. */
-  for (size_t index = 0; index < REFUSED_COUNT; index += 1)
-    *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)REFUSED_CALLS[index],
-                                           (uint8_t)(REFUSED_COUNT - index), 0);
+  *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, 0x40000000, (uint8_t)(count + 1), 0); /* x32. */
+  for (size_t index = 0; index < count; index += 1)
+    *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)calls[index], (uint8_t)(count - index), 0);
   *next++ = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW);
   *next++ = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM);
   struct sock_fprog program = {.len = (unsigned short)(next - code), .filter = code};
   if (prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program, 0, 0) != 0 && errno != EINVAL) return -1; /* EINVAL: no seccomp. */
-#endif
   return 0;
 }
+
+int filter_system_calls(void) { return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 ? -1 : refuse(REFUSED_CALLS, REFUSED_COUNT); }
+int forbid_tracing(void) { return refuse(TRACING_CALLS, sizeof TRACING_CALLS / sizeof TRACING_CALLS[0]); }
+#else
+int filter_system_calls(void) { return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); }
+int forbid_tracing(void) { return 0; }
+#endif

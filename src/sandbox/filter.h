@@ -10,4 +10,7 @@
 /* Installs the filter and sets no_new_privs, so that setuid programs grant nothing. */
 int filter_system_calls(void);
 
+/* Adds the calls that the observer needs. Every compiler starts only after this. */
+int forbid_tracing(void);
+
 #endif

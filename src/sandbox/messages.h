@@ -47,7 +47,13 @@ struct run_header {
   uint32_t placing;
   /* Whether the sandbox was prepared before its compile arrived. Only then can it be outdated. */
   uint32_t spare;
+  /* Whether the compile runs under the observer. */
+  uint32_t observed;
+  uint32_t reserved;
 };
+
+/* Where an observed compile's log is written. Mirrored in protocols/compile.ts. */
+#define OBSERVER_LOG "/.hybridgrid-observed"
 
 /* The tree list's path in the sandbox. It is removed before any file is placed. */
 #define PLACE_LIST "/.hybridgrid-tree"

@@ -217,7 +217,7 @@ class SandboxRunner implements CompilerRunner {
     try {
       if (request.tree !== undefined && request.tree.view !== this.view)
         throw new RunnerError({ code: 'RUNNER_VIEW_CHANGED' }, 'the exposed directories have changed')
-      const { early, resources } = request
+      const { early, resources, isObserved } = request
       if (list === undefined || request.files.length > 0 || early) await placeFiles(sandbox.root, paths, request.files)
       if (list !== undefined) await placeList(sandbox.root, list)
       const confined = this.sandbox.kind === 'namespaces'
@@ -226,7 +226,8 @@ class SandboxRunner implements CompilerRunner {
         ...(confined ? request.args : plainArguments(request, sandbox.root, paths)),
       ]
       const env = this.#environment(request)
-      const run = () => sandbox.run({ cwd: paths.cwd, argv, env, placing: list !== undefined, resources }, signal)
+      const command = { cwd: paths.cwd, argv, env, placing: list !== undefined, resources, isObserved }
+      const run = () => sandbox.run(command, signal)
       const watched = early && paths.outputs[request.outputs.indexOf(early.path)]
       const end = await (early && watched
         ? withEarlyOutput(this.#init, { ...early, path: sandbox.root + watched }, run)

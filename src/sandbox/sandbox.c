@@ -15,7 +15,9 @@
 
 #include "confine.h"
 #include "expose.h"
+#include "filter.h"
 #include "landlock.h"
+#include "observed.h"
 #include "place.h"
 #include "pool.h"
 
@@ -146,6 +148,10 @@ static void exec_compiler(const struct sandbox_init *init, uint64_t shared_count
   const char *below = cwd[0] + 1;
   TRY(STEP_ENTER_FOLDER, chdir(init->confined ? cwd[0] : *below != '\0' ? below : "."));
   TRY(STEP_LIMIT, set_limits(&run, run.processes * shared_count));
+  /* The tracer does not exec, so it would keep these open. */
+  for (int file = FILE_COMMANDS; run.observed && file < FILE_FIRST_FOREIGN; file += 1) close(file);
+  TRY(STEP_FORK, run.observed && (!init->confined || continue_observed() != 0));
+  TRY(STEP_FILTER, forbid_tracing());
   execve(argv[0], argv, env);
   give_up(STEP_EXEC);
 }

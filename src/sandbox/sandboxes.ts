@@ -8,6 +8,7 @@ export interface SandboxCommand {
   /** The first is the compiler's absolute path. */
   readonly argv: readonly string[]
   readonly env: readonly string[]
+  readonly isObserved?: boolean | undefined
   /** Whether the sandbox's root contains a tree list to process first. */
   readonly placing: boolean
   readonly resources?: Resources | undefined

@@ -14,7 +14,7 @@ const READY_TREES = 1
 const READY_MASKS = 2
 const READY_LANDLOCK = 4
 const HEADER_BYTES = 16
-const RUN_HEADER_BYTES = 48
+const RUN_HEADER_BYTES = 56
 const REPORT_BYTES = 64
 
 export function encodeCommand(
@@ -51,12 +51,21 @@ export interface RunCommand extends SandboxCommand {
   readonly spare: boolean
 }
 
-export function encodeRun(sandbox: number, { cwd, argv, env, placing, spare }: RunCommand, limits: RunLimits): Buffer {
+export function encodeRun(sandbox: number, command: RunCommand, limits: RunLimits): Buffer {
+  const { cwd, argv, env, placing, spare, isObserved = false } = command
   const header = Buffer.alloc(RUN_HEADER_BYTES)
   header.writeBigUInt64LE(BigInt(limits.memoryBytes), 0)
   header.writeBigUInt64LE(BigInt(limits.fileBytes), 8)
   const { wallMs, cpuSeconds, processes, openFiles } = limits
-  const small = [wallMs, cpuSeconds, processes, openFiles, argv.length, env.length, Number(placing), Number(spare)]
+  const small = [
+    wallMs,
+    cpuSeconds,
+    processes,
+    openFiles,
+    argv.length,
+    env.length,
+    ...[placing, spare, isObserved].map(Number),
+  ]
   small.forEach((value, index) => {
     header.writeUInt32LE(value, 16 + 4 * index)
   })

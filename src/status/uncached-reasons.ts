@@ -72,6 +72,19 @@ const UNCACHED: Readonly<Record<UncachedReason, Explained>> = {
     why: 'it printed messages that the cache could not repeat faithfully',
     remedy: 'Fix its warnings, or turn them off.',
   },
+  'side-effect': {
+    why: 'an option or a plugin made it do more than read its inputs and write its usual outputs',
+    remedy: 'Use that option only in the builds that need its effect.',
+  },
+  unobserved: {
+    why: 'it runs code whose inputs cannot all be observed',
+    remedy: 'See “Options that are not listed” in docs/compiler-support.md.',
+  },
+  'tracing-refused': {
+    why: 'it would have to be observed, and tracing is not possible here',
+    remedy: '`hg doctor` checks the observer. A build under a debugger or strace cannot be traced again.',
+  },
+  'reports-times': { why: 'it reports how long it took', remedy: 'Ask for that report only when you need it.' },
   'no-room': {
     why: 'the disk or the cache has no room for it',
     remedy: 'Free some disk space, or increase `--cache-size`.',

@@ -62,8 +62,8 @@ export interface SharingSetup {
 /** A check for `hg doctor`. */
 export interface ToolCheck {
   readonly name: string
-  /** Undefined if the tool is not installed in `path`. With `todo`, it is a warning. */
-  run(launcherPath: string, path: string | undefined): { readonly found: string; readonly todo?: string } | undefined
+  /** Undefined if it does not apply to this system. With `todo`, it is a warning. */
+  run(launcherPath: string): { readonly found: string; readonly todo?: string } | undefined
 }
 
 /** The half that serves this machine's builds. */

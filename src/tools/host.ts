@@ -40,6 +40,7 @@ export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponent
     readonly cacheSize: number
     readonly compatible: boolean
     readonly sharedDebugInfo: boolean
+    readonly safeOptions: readonly string[]
     readonly meshKey?: unknown
   }
   readonly nodeState: NodeState
@@ -69,6 +70,9 @@ export interface WorkerHost extends Host {
   /** Memory for inputs on their way. */
   readonly inputs: ByteBudget
   readonly sandboxHelper: string
+  readonly safeOptions: readonly string[]
+  /** Whether it may run options beyond its allowlist, under the observer. */
+  readonly observes: boolean
   /** Called when there are more toolchains to announce. */
   readonly changed: () => void
 }

@@ -123,5 +123,10 @@ export const SLOW_SUITES: readonly SlowSuite[] = [
     tests: integration('architectures', 'lto-', 'module-scans'),
     code: /architectures|\blto\b/,
   },
+  {
+    name: 'observed projects and plugins',
+    tests: integration('observed/real-'),
+    code: /\/observe[dr]\b/,
+  },
   { name: 'explanations', tests: integration('why'), code: /^src\/status\/(explanation|history)\/|\/why/ },
 ]

@@ -51,6 +51,8 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   'clang-tidy-19': ['clang-tidy-19', BOTH],
   'clang-tidy-22': ['clang-tidy-22', INTEGRATION],
   '/usr/lib/llvm-19/include/clang/Driver/Options.inc': ['libclang-19-dev', INTEGRATION],
+  clazy: ['clazy', INTEGRATION],
+  '/usr/share/doc/gcc-12-plugin-dev': ['gcc-12-plugin-dev', INTEGRATION],
   mold: ['mold', INTEGRATION],
   'aarch64-linux-gnu-gcc': ['gcc-aarch64-linux-gnu libc6-dev-arm64-cross', BOTH],
   'arm-none-eabi-gcc': ['gcc-arm-none-eabi libnewlib-dev picolibc-arm-none-eabi', INTEGRATION],

@@ -69,9 +69,10 @@ export const READ_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/tools/cc/compatible/start-qualification.ts': "probes compilers in the node's own environment",
   'src/tools/cc/includes/scan-thread.ts': 'reads for the table, in another thread',
   'src/tools/cc/make-components.ts': "compares the node's drives with each call's",
+  'src/tools/cc/option-allowlist/option.ts': "reads a variable of the node's own, which only tests set",
   'src/tools/cc/sharing/': 'gives advice',
   'src/tools/rustc/build-script.ts': 'finds directories for privacy, which a record leaves to the node',
-  'src/tools/rustc/observer-check.ts': 'reads its own scratch files',
+  'src/tools/shared/observed/observer-check.ts': 'reads its own scratch files',
   'src/tools/rustc/rustc-identity.ts': "finds the toolchains in the node's own RUSTUP_HOME",
   'src/tools/rustc/sharing-setup.ts': 'gives advice',
 }

@@ -25,6 +25,8 @@ export const LIBRARY_VARIABLE = 'HG_WRAPPER_LIBRARY'
 export const PRELOAD_VARIABLE = 'HG_PRELOAD'
 /** For the observer: the file names of macros and the names of the imports to trap, each between slashes. */
 export const TRAPS_VARIABLE = 'HG_TRAPPED_IMPORTS'
+/** The same for a compiler's plugins, whose names are not known beforehand. */
+export const PLUGIN_TRAPS_VARIABLE = 'HG_TRAPPED_PLUGIN_IMPORTS'
 /** Makes the launcher act for this program within a link. */
 export const COMPILER_VARIABLE = 'HG_LINK_COMPILER'
 export const STATE_VARIABLE = 'HG_PROCESS_STATE'

@@ -119,7 +119,7 @@ function ofTool({ name, run }: ToolCheck): Check {
   return {
     name,
     async run({ env }) {
-      const result = run(launcherFile, env['PATH'])
+      const result = run(launcherFile)
       return result === undefined ? [] : { verdict: result.todo === undefined ? 'ok' : 'warn', ...result }
     },
   }

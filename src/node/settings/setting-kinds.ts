@@ -1,6 +1,7 @@
 import { parseSwitch } from '../../base/data/switches.ts'
 import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import { NAME_MAX_LENGTH } from '../../base/limits/limits.ts'
+import { isSafeOptions, SAFE_OPTIONS_MAX } from '../../base/programs/safe-options.ts'
 import { parseBucketUrl } from '../../cache/remote/bucket.ts'
 
 /** The type of a setting's value, with its parser. */
@@ -82,6 +83,16 @@ export const peerAddresses: SettingKind<readonly string[]> = {
     const addresses = Array.isArray(value) ? value : typeof value === 'string' ? value.split(',') : [undefined]
     const trimmed = addresses.map((address) => (typeof address === 'string' ? address.trim() : ''))
     return trimmed.every(isPeerAddress) ? trimmed : undefined
+  },
+}
+
+/** Options may contain commas and spaces. */
+export const compilerOptions: SettingKind<readonly string[]> = {
+  accepts: `up to ${SAFE_OPTIONS_MAX} compiler options such as -fnew-thing, separated by semicolons`,
+  parse: (value) => {
+    const given = [value].flat().flatMap((each) => (typeof each === 'string' ? each.split(';') : [undefined]))
+    const options = given.map((option) => option?.trim().replace(/\s+/g, ' ')).filter((option) => option !== '')
+    return isSafeOptions(options) ? options : undefined
   },
 }
 

@@ -2,6 +2,7 @@ import { CACHE_TRANSFER_MAX_MS } from '../../base/limits/cache-limits.ts'
 import { COMPILE_WALL_MAX_MS, NAME_MAX_LENGTH, OVERDUE_MARGIN_MS, SLOTS_MAX } from '../../base/limits/limits.ts'
 import {
   bucketUrl,
+  compilerOptions,
   file,
   hostName,
   nodeName,
@@ -224,6 +225,16 @@ export const SETTINGS = {
     kind: onOff,
     fallback: () => false,
     help: 'Run every build on this machine as if you had typed `hgbuild --compatible`. Such builds also use [other builds of your clang](compatible.md), so their objects may differ from local ones.',
+  }),
+  safeOptions: setting({
+    flag: 'safe-options',
+    usage: '--safe-options=LIST',
+    shape: 'value',
+    variable: 'HG_SAFE_OPTIONS',
+    key: 'safe-options',
+    kind: compilerOptions,
+    fallback: () => [],
+    help: 'Options of gcc and clang that hybridgrid does not know, and [for which you vouch](compiler-support.md#vouching-for-an-option). Separate them with semicolons.',
   }),
   cacheHttp: setting({
     flag: 'cache-http',

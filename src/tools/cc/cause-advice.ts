@@ -1,4 +1,5 @@
 import type { LocalReason, ReasonText } from '../../action/local-reason.ts'
+import { isSafeOptions } from '../../base/programs/safe-options.ts'
 
 /** Ends the cause of a compile that any peer could take as an input tree: `--coverage needs the original files`. */
 export const NEEDS_TREE = ' needs the original files'
@@ -13,7 +14,15 @@ type Advice = Pick<ReasonText, 'remedy'> & Partial<Pick<ReasonText, 'why'>>
 /** The words for a reason that fit one of its causes. Undefined if the general ones do. */
 export function adviceForCause(reason: LocalReason, cause: string): Advice | undefined {
   if (cause.endsWith(NEEDS_TREE)) return ONLY_PREPROCESSED
+  if (reason === 'unknown-option' && isSafeOptions([cause]) && !cause.includes(';')) return vouchingAdvice(cause)
   return ADVICE[reason]?.find(([causes]) => (typeof causes === 'string' ? causes === cause : causes.test(cause)))?.[1]
+}
+
+function vouchingAdvice(option: string): Advice {
+  const line = `safe-options = [${JSON.stringify(option)}]`
+  return {
+    remedy: `Linux machines with a mesh key observe such compiles, and distribute them if they can. Elsewhere, if the option reads and writes no further file, add this to config.toml on each machine and restart its node: \`${line}\``,
+  }
 }
 
 const ONLY_PREPROCESSED: Advice = {

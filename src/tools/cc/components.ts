@@ -2,6 +2,7 @@ import type { LookupThrottle } from '../../execution/executors/lookup-throttle.t
 import type { ToolComponents } from '../../execution/planning/components.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
+import type { Tolerance } from './calls/invocation.ts'
 import type { FileReader } from './calls/local-files.ts'
 import type { DriverQueries } from './compatible/driver-queries.ts'
 import type { QualifiedCompilers } from './compatible/qualified-compilers.ts'
@@ -13,6 +14,7 @@ import type { LinkInputs } from './links/link-inputs.ts'
 import type { LinkResults } from './links/link-results.ts'
 import type { LinkerVerdicts } from './links/mach-o/linker-verdicts.ts'
 import type { LtoCompilers } from './lto/lto-compilers.ts'
+import type { CcObserving } from './observed/components.ts'
 import type { CompatibleLedger } from './plans/compatible-ledger.ts'
 import type { LinkCosts } from './plans/link-costs.ts'
 import type { ScannerChecks } from './plans/scanner-checks.ts'
@@ -62,6 +64,10 @@ export interface CcComponents extends ToolComponents {
   readonly treePacker: Pick<TreePacker, 'pack' | 'packLocalOnly' | 'mayGoTo'>
   readonly scannerChecks: ScannerChecks
   readonly precompiled: Pick<PrecompiledHeaders, 'store' | 'expect'>
+  /** Undefined where there is no observer. */
+  readonly observing?: CcObserving | undefined
+  /** The unknown options for which the user has vouched. */
+  readonly vouched?: Tolerance | undefined
   /** Undefined where links are not cached. */
   readonly links?: LinkComponents | undefined
 

@@ -1,6 +1,7 @@
 import { allHomes } from '../../base/system/user-home.ts'
 import type { ToolDefinition } from '../definition.ts'
 import { gccStylePaths } from '../shared/named-paths.ts'
+import { OBSERVER_CHECK } from '../shared/observed/observer-check.ts'
 import { namedSources } from './calls/named-sources.ts'
 import { apparentReason } from './calls/parse-invocation.ts'
 import { SOURCE_EXTENSIONS } from './calls/source-language.ts'
@@ -26,6 +27,7 @@ export const CC: ToolDefinition = {
     dependsOnName,
     moreFolders: () => [...versionedLlvmFolders(), ...condaFolders(allHomes())],
   },
+  check: OBSERVER_CHECK,
   client: ccClient,
   worker: ccWorker,
   describe(call) {

@@ -7,6 +7,7 @@ import { disk } from '../../inputs/reads.ts'
 import { observerBeside } from '../../observer/observer-program.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ClientHost } from '../host.ts'
+import { vouchedFor } from './calls/unlisted-options.ts'
 import { DriverQueries } from './compatible/driver-queries.ts'
 import { startQualification } from './compatible/start-qualification.ts'
 import type { GroupComponents, LinkComponents } from './components.ts'
@@ -22,6 +23,7 @@ import { LinkResults } from './links/link-results.ts'
 import { probeLinker } from './links/mach-o/linker-probe.ts'
 import { LinkerVerdicts } from './links/mach-o/linker-verdicts.ts'
 import { LtoCompilers } from './lto/lto-compilers.ts'
+import { ccObserving } from './observed/components.ts'
 import { CompatibleLedger } from './plans/compatible-ledger.ts'
 import { LinkCosts } from './plans/link-costs.ts'
 import { ScannerChecks } from './plans/scanner-checks.ts'
@@ -76,8 +78,11 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     file: stateFile(log, stateDirectory, 'scanner-checks.cbor'),
   })
   stops.add(() => scannerChecks.stop())
+  const observerDirectory = observerBeside(host.launcherPath)
   return {
     ...host,
+    observing: observerDirectory ? ccObserving({ ...host, drivers, observerDirectory }) : undefined,
+    vouched: vouchedFor(settings.safeOptions),
     files: disk,
     answerChecks,
     trees,

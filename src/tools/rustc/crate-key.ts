@@ -1,19 +1,14 @@
 import { posix } from 'node:path'
 import { Tree } from '../../action/tree.ts'
-import { asBuffer } from '../../base/data/bytes.ts'
 import { sha256 } from '../../base/data/digest.ts'
-import { parseJson } from '../../base/data/json.ts'
-import { cleanText, list } from '../../base/data/shape.ts'
-import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { encodeList } from '../../cache/digest.ts'
 import { plainForm } from '../../cache/lookup.ts'
-import type { Manifest } from '../../cache/manifests.ts'
 import { findManifest } from '../../cache/manifests.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
-import type { ActionIdentity } from '../../contract/action.ts'
-import { noting, unnoted, waitUnnoted } from '../../inputs/dependencies.ts'
+import { unnoted } from '../../inputs/dependencies.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
+import { followLists, kindAndName, type ListedInput, type ListedKey } from '../shared/input-lists.ts'
 import { movedPath } from '../shared/path-map.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
@@ -24,25 +19,10 @@ import { FORMAT_OPTIONS } from './rustc-command.ts'
 import { sourceMarker } from './rustc-identity.ts'
 import { keyedVariables } from './variables.ts'
 
-// A crate's inputs are known only after it has been compiled. So the cache holds their list, under the key of what was known
-// before, and the result under a key that also covers the listed inputs. If a later compile needs inputs that the list
-// lacks, its own list is stored under the key at which its lookup ended. No entry ever has to be replaced.
+/** A crate's paths have placeholders, and its `place` is the real path of a directory that has one. */
+export type CrateInput = ListedInput
+export type CrateKey = ListedKey
 
-/**
- * `file`: what is at a path, if anything. `times`: its metadata. `names`: the entries of a directory. `program`: where PATH
- * has a name. `place`: the real path of a directory that has a placeholder.
- */
-export type CrateInput = `${'file' | 'times' | 'names' | 'variable' | 'program' | 'place'}:${string}`
-
-/** A key, and the listed inputs that it covers. */
-export interface CrateKey extends ActionIdentity {
-  readonly inputs: readonly CrateInput[]
-}
-
-/** The largest known crates have some thousand sources. */
-export const CRATE_INPUTS_MAX = 32_768
-const LISTS_MAX = 4
-const LIST_NAME = 'inputs'
 /** Raise both when the rules for inputs change. */
 const REVISION = 4
 /** For members of a workspace. Up to 0.6.0, a result could name another directory than its key, which followed PWD. */
@@ -116,8 +96,8 @@ function keyedLocation({ toolchains }: RustcComponents, { toolchain, folders }: 
 }
 
 export function splitInput(crate: Crate, input: CrateInput): readonly [kind: string, name: string] {
-  const colon = input.indexOf(':')
-  return [input.slice(0, colon), withFolders(crate.folders, input.slice(colon + 1))]
+  const [kind, name] = kindAndName(input)
+  return [kind, withFolders(crate.folders, name)]
 }
 
 /** All that counts of an input, besides the contents of a file. */
@@ -141,48 +121,16 @@ function stateOf({ table }: RustcComponents, { call, cwd, folders }: Crate, kind
 }
 
 /** Follows the stored lists of inputs to the key under which this compile's result would be. */
-export async function findKey(components: RustcComponents, crate: Crate, signal: AbortSignal): Promise<CrateKey> {
-  let found = await keyOf(components, crate, [])
-  for (let lists = 0; lists < LISTS_MAX && !components.cache.has(found.key); lists += 1) {
-    // A list only leads to a key, which then covers all that it names.
-    const inputs = decodeInputs(await waitUnnoted(() => findList(components, crate, found, signal)))
-    if (inputs === undefined) break
-    noting()?.results.set(listAt(found).key, true) // The result is of no use to others without it.
-    found = await keyOf(components, crate, inputs)
-  }
-  return found
-}
-
-function findList({ cache, privacy }: RustcComponents, crate: Crate, at: CrateKey, signal: AbortSignal) {
-  const allowed = privacy.destinationsOf(jobSources(crate, [...crate.origins, ...namesOf(crate, at.inputs, 'file')]))
-  return findManifest(cache, listAt(at), typeof allowed === 'string' ? NOT_SHARED : allowed, signal)
-}
-
-/** The manifest that leads a lookup from `from` on to `to`. */
-export function inputList(from: CrateKey, to: CrateKey): Manifest {
-  return { ...listAt(from), bytes: Buffer.from(JSON.stringify(to.inputs)) }
-}
-
-function listAt({ key }: CrateKey): Omit<Manifest, 'bytes'> {
-  return { key: sha256(`${key} ${LIST_NAME}`) as ActionKey, name: LIST_NAME }
-}
-
-/** A list may come from a peer. Reading a file of the kernel could block, or never end. */
-export function decodeInputs(bytes: Uint8Array | undefined): readonly CrateInput[] | undefined {
-  const inputs = bytes && bytes.length <= PRINTED_MAX_BYTES ? parseJson(asBuffer(bytes).toString()) : undefined
-  return isInputList(inputs) ? inputs : undefined
-}
-
-const isInputList = list(
-  (value): value is CrateInput =>
-    cleanText(value) &&
-    /^(?:file|times|names|variable|program|place):/.test(value) &&
-    !isOfKernel(posix.normalize(value.replace(/^\w+:/, ''))),
-  CRATE_INPUTS_MAX,
-)
-
-export function isOfKernel(path: string): boolean {
-  return /^\/(?:proc|sys|dev(?!\/shm))(?:\/|$)/.test(path)
+export function findKey(components: RustcComponents, crate: Crate, signal: AbortSignal): Promise<CrateKey> {
+  const { cache, privacy } = components
+  return followLists({
+    cache,
+    keyOf: (inputs) => keyOf(components, crate, inputs),
+    findList(list, { inputs }) {
+      const allowed = privacy.destinationsOf(jobSources(crate, [...crate.origins, ...namesOf(crate, inputs, 'file')]))
+      return findManifest(cache, list, typeof allowed === 'string' ? NOT_SHARED : allowed, signal)
+    },
+  })
 }
 
 /** The paths or names of the inputs of one kind. */

@@ -8,6 +8,7 @@ import { inFolder } from '../../base/paths/file-name.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import { pathsIn } from '../../cache/inputs/input-paths.ts'
 import type { Produced } from '../../contract/action.ts'
+import { keyAfterRun, LISTED_INPUTS_MAX } from '../shared/input-lists.ts'
 import { movedOutputs } from '../shared/path-map.ts'
 import { boundFolders } from './bound-folders.ts'
 import type { RustcComponents } from './components.ts'
@@ -15,7 +16,7 @@ import type { Crate } from './crate.ts'
 import { hashedFile } from './crate-files.ts'
 import { withFolders, withPlaceholders } from './crate-folders.ts'
 import type { CrateInput, CrateKey } from './crate-key.ts'
-import { CRATE_INPUTS_MAX, inputList, keyOf, namesOf } from './crate-key.ts'
+import { keyOf, namesOf } from './crate-key.ts'
 import { debugFilesIn } from './debug-files.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
@@ -101,16 +102,15 @@ export async function placeInCache(
   const sources = listed.sources.map((path) => withFolders(crate.folders, path))
   const bound = boundFolders(components, crate, { result, inputs, sources })
   const needed = new Set([...inputs, ...bound].map((input) => withPlaceholders(crate.folders, input) as CrateInput))
-  if (needed.size > CRATE_INPUTS_MAX || result.stdout.length > ACTION_PRINTED_MAX_BYTES)
+  if (needed.size > LISTED_INPUTS_MAX || result.stdout.length > ACTION_PRINTED_MAX_BYTES)
     return { reason: 'input-too-large' }
-  const isCovered = new Set([...looked.inputs, ...needed]).size === looked.inputs.length
-  const identity = await keyOf(components, crate, isCovered ? looked.inputs : [...needed].sort())
+  const identity = await keyAfterRun((listed) => keyOf(components, crate, listed), looked, needed)
   const paths = namesOf(crate, inputs, 'file')
   const read = [...sources, ...paths.filter((path) => seen?.has(path))]
   if (!(await isUnchanged(components, crate, { inputs, read, sent }))) return { reason: 'inputs-changed' }
 
   privacy.ofFilesRead(crate.call, paths)
-  return { identity: isCovered ? identity : { ...identity, manifest: () => inputList(looked, identity) } }
+  return { identity }
 }
 
 /** Watches the directories that are known before the compile. Most of them are written to during a build. */

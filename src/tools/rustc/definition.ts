@@ -2,7 +2,6 @@ import { subjectOf } from '../../base/programs/tool-names.ts'
 import type { ToolDefinition } from '../definition.ts'
 import { gccStylePaths } from '../shared/named-paths.ts'
 import { rustcComponents } from './components.ts'
-import { OBSERVER_CHECK } from './observer-check.ts'
 import { RUSTC_TOOLCHAINS } from './rustc-identity.ts'
 import { RUSTC_RULES } from './rustc-rules.ts'
 import { rustcTool } from './rustc-tool.ts'
@@ -17,7 +16,6 @@ export const RUSTC: ToolDefinition = {
   },
   toolchains: RUSTC_TOOLCHAINS,
   sharingSetup: cargoSharingSetup,
-  check: OBSERVER_CHECK,
   client(components) {
     const tool = rustcTool(rustcComponents(components))
     return { toolFor: () => tool }

@@ -1,10 +1,10 @@
 import { basename, posix } from 'node:path'
 import { TRAPS_VARIABLE } from '../../base/launcher/launcher-constants.ts'
 import type { Access, ObserverLog, Report } from '../../observer/observer-log.ts'
+import { hasPath, isOfKernel } from '../../observer/observer-log.ts'
 import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
 import type { CrateInput } from './crate-key.ts'
-import { isOfKernel } from './crate-key.ts'
 import type { Obstacle } from './rustc-command.ts'
 
 /** What the allocator and the check for stack overflows read. */
@@ -36,7 +36,7 @@ export function macroObstacle(crate: Crate, log: ObserverLog): Obstacle | undefi
     (kind === 'open' || kind === 'look-up') && found !== 'other' && !isOfKernel(posix.normalize(path))
   const effect = accesses.findLast(({ kind }) => kind === 'execute') ?? accesses.find((access) => !onlyReads(access))
   if (effect !== undefined)
-    return { reason: 'side-effect', cause: effect.kind === 'other-call' ? `system call ${effect.path}` : effect.path }
+    return { reason: 'side-effect', cause: hasPath(effect) ? effect.path : `system call ${effect.path}` }
   const [used] = log.usedImports
   const cause = used === undefined ? macroWithoutTraps(crate, log) : `a macro used ${used}`
   return cause === undefined ? undefined : { reason: 'unobserved', cause }

@@ -5,13 +5,13 @@ import { isBelow } from '../../base/paths/is-below.ts'
 import { withAncestors } from '../../execution/privacy/marker.ts'
 import { disk } from '../../inputs/reads.ts'
 import type { Access, ObserverLog } from '../../observer/observer-log.ts'
+import { hasPath, isOfKernel } from '../../observer/observer-log.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
 import type { CrateInput } from './crate-key.ts'
-import { isOfKernel } from './crate-key.ts'
 import { isDebugFile } from './debug-files.ts'
 import { stemOf } from './dependencies.ts'
 import {
@@ -114,7 +114,7 @@ function fileInputs(
   const spelled = ({ path }: Access) =>
     isBelow(path, realOutDir) ? command.outDir + path.slice(realOutDir.length) : path
   const withPaths = accesses.filter(
-    ({ kind, path }) => kind !== 'other-call' && !isOfKernel(path) && path !== '/etc/ld.so.cache',
+    ({ kind, path }) => hasPath({ kind }) && !isOfKernel(path) && path !== '/etc/ld.so.cache',
   )
   const isMade = ({ kind, found }: Access) => kind === 'write' || (kind === 'make-folder' && found === 'nothing')
   const made = new Set(withPaths.filter(isMade).map(spelled))

@@ -1,4 +1,5 @@
-import { mkdirSync } from 'node:fs'
+import { randomBytes } from 'node:crypto'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemClock } from '../../../src/base/clock.ts'
 import { type AskAgent, agentOf } from '../../../src/cli/agent-client.ts'
@@ -9,6 +10,8 @@ import { eventually } from '../../lab/eventually.ts'
 import { bringKnownCompilers } from '../../lab/known-compilers.ts'
 import { askNode, nodeListens } from '../../lab/nodes.ts'
 
+/** Observed compiles go to peers only in a closed mesh. */
+const MESH_KEY = randomBytes(32).toString('hex')
 const DAY_MS = 86_400_000
 
 /** A node on loopback that can be stopped or killed, and then started again with its state. */
@@ -24,6 +27,7 @@ export class DisturbedNode {
     this.env = { ...env, HG_HOME: this.home, HG_NAME: name, HG_HTTP_PORT: '0' }
     this.ask = agentOf(this.home, systemClock)
     mkdirSync(this.home)
+    writeFileSync(join(this.home, 'mesh.key'), MESH_KEY, { mode: 0o600 })
     bringKnownCompilers(this.home)
   }
 

@@ -40,6 +40,7 @@ export const PROJECTS: Record<keyof typeof TOOLS, readonly [Project, ...Project[
   cc: [
     made('c', 'gcc', 'c'),
     made('c++', 'clang++ -MD', 'cpp'),
+    made('observed', 'gcc --signed-char', 'c'),
     {
       name: 'link',
       input: 'libvalue.so',

@@ -18,6 +18,7 @@ import { startRecordingStorage } from './recording-storage.ts'
 const KINDS = [
   'source',
   'header',
+  'observed',
   'copy',
   'recipe',
   'merged',
@@ -44,16 +45,20 @@ function plant(project: Workspace, prefix: 'OPEN' | 'SECRET'): void {
   for (const [kind, file] of Object.entries({
     source: 'inner/source.c',
     header: 'inner/header.h',
+    observed: 'inner/observed.h',
     copy: 'inner/copy.c',
     merged: 'inner/merged.c',
     recipe: 'recipe.c',
   }))
     project.write(file, `const char *${kind} = ${text(kind)};\n`).crate(`in_${kind}`, bundling(kind))
+  // Only the observer sees that this compile reads the header.
+  project.write('observed.c', '').write('observed.rsp', '-include inner/observed.h\n')
   project.write('header.c', '#include "inner/header.h"\n').write(
     'archives.sh',
     `mkdir native objects
     cc -c inner/source.c -o objects/source.o; ar crs native/libsource.a objects/source.o
     cc -g -c header.c -o native/header.o; ar crs native/libheader.a native/header.o; strip -g native/libheader.a
+    HG_FALLBACK=on cc -Wp,@observed.rsp -c observed.c; ar crs native/libobserved.a observed.o
     cc -c inner/copy.c; cp copy.o renamed.o; ar crs native/libcopy.a renamed.o
     HG_REMOTE=${isSecret ? 'off' : 'on'} cc -c recipe.c; ar crs native/librecipe.a recipe.o; rm recipe.o`,
   )

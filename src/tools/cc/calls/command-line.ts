@@ -6,56 +6,22 @@ import { assemblerObjection, assemblerUsesPaths, listingOf } from '../option-all
 import { forwardedStage } from '../option-allowlist/forwarded.ts'
 import { FRONTEND_OPTIONS } from '../option-allowlist/inner-names.ts'
 import { matchOption, type OptionMatch, type OptionRole, pathUseOf } from '../option-allowlist/option.ts'
-import { type DependencyOptions, noDependencyOptions, noteDependencyOption } from './dependency-options.ts'
-import type { ClassifiedOption, Language, ModuleUse } from './invocation.ts'
+import type { CommandLine } from './classified-line.ts'
+import { noDependencyOptions, noteDependencyOption } from './dependency-options.ts'
+import type { ClassifiedOption, Language, ModuleUse, Tolerance } from './invocation.ts'
 import { type ModuleOptions, moduleEffects } from './module-options.ts'
 import { PreprocessorArgs } from './preprocessor-args.ts'
 import { plainOptionsOf } from './shared-options.ts'
 import { canCompile, inputKind, isAssembly } from './source-language.ts'
 
-/** A command line with its arguments classified. Where it will run is decided later. */
-export interface CommandLine {
-  /** If several modes are given, the one that stops earliest wins, as in the drivers. */
-  readonly mode: 'preprocess' | 'assembly' | 'object' | 'link'
-  /** The call queries the compiler, with `--version` or a similar option. */
-  readonly asks: boolean
-  /** `language` is undefined for languages that are not distributed; `refusal` is then set. */
-  readonly sources: readonly { readonly name: string; readonly language: Language | undefined }[]
-  /** The `-x` in force for the last source. */
-  readonly explicitLanguage: string | undefined
-  /** One of the sources is a header, so the call builds a precompiled header. */
-  readonly precompiles: boolean
-  readonly readsStdin: boolean
-  readonly linkerInputs: readonly string[]
-  readonly architectures: number
-  readonly output: string | undefined
-  readonly dependencies: DependencyOptions
-  readonly options: readonly ClassifiedOption[]
-  /** Values of `-include` and `-imacros`. */
-  readonly forcedIncludes: readonly string[]
-  /** Suffixes of extra files that are written beside the output. */
-  readonly suffixes: readonly string[]
-  /** Extra input and output files named by options. */
-  readonly namedInputs: readonly string[]
-  readonly namedOutputs: readonly string[]
-  /** Precompiled headers that options name. */
-  readonly precompiled: readonly string[]
-  readonly modules: ModuleUse | undefined
-  /** The profile paths given to `-fprofile-use` and similar options; '' for an option without a path. */
-  readonly profilesUsed: readonly string[]
-  /** The first reason found why the call needs an input tree and cannot use preprocessed mode. */
-  readonly needsTree: LocalReason | undefined
-  /** The option or the source that gave that reason. */
-  readonly treeCause: string | undefined
-  /** The first reason found why the call must run locally. */
-  readonly refusal: LocalReason | undefined
-  /** The option that gave that reason, if a single one did. */
-  readonly refusedOption: string | undefined
-}
-
 /** Classifies the arguments of one call. Response files in `args` must already be expanded. */
-export function parseCommandLine(family: CompilerFamily, args: readonly string[], cxxDriver: boolean): CommandLine {
-  const reader = new WordReader(family, cxxDriver)
+export function parseCommandLine(
+  family: CompilerFamily,
+  args: readonly string[],
+  cxxDriver: boolean,
+  tolerance?: Tolerance,
+): CommandLine {
+  const reader = new WordReader(family, cxxDriver, tolerance)
   const { options: table, acceptsEndOfOptions } = FAMILIES[family].driver
   const plainOptions = plainOptionsOf(table)
   let optionsEnd = args.indexOf('--')
@@ -75,8 +41,12 @@ export function parseCommandLine(family: CompilerFamily, args: readonly string[]
     } else {
       const match = matchOption(table, args, at)
       if (match === undefined) {
-        reader.refuse('unknown-option', args.slice(at, at + (table.whole.has(arg) ? 2 : 1)))
-        at += 1
+        const hasValue = table.whole.has(arg) || tolerance?.takesValue(arg, args[at + 1] ?? '')
+        const option = args.slice(at, at + (hasValue ? 2 : 1))
+        at += reader.unlisted('unknown-option', option) ? option.length : 1
+      } else if ('local' in match.meaning && tolerance?.takesValue(arg, args[at + 1] ?? '')) {
+        reader.unlisted(match.meaning.local, args.slice(at, at + 2))
+        at += 2
       } else {
         const option = reader.option(match, args.slice(at, at + match.argCount))
         if (option !== undefined && match.argCount === 1) plainOptions.set(arg, option)
@@ -124,6 +94,7 @@ class WordReader implements CommandLine {
   #current: readonly string[] | undefined
   readonly #family: CompilerFamily
   readonly #cxxDriver: boolean
+  readonly #tolerance: Tolerance | undefined
   readonly #preprocessorArgs: PreprocessorArgs
   #inputs = 0
   #inputsBeforeLanguage = 0
@@ -136,7 +107,8 @@ class WordReader implements CommandLine {
   #hasListing = false
   readonly #moduleOptions: ModuleOptions = { values: new Map(), isInterface: false }
 
-  constructor(family: CompilerFamily, cxxDriver: boolean) {
+  constructor(family: CompilerFamily, cxxDriver: boolean, tolerance: Tolerance | undefined) {
+    this.#tolerance = tolerance
     this.#family = family
     this.#cxxDriver = cxxDriver
     this.#preprocessorArgs = new PreprocessorArgs(family, this.dependencies)
@@ -146,6 +118,14 @@ class WordReader implements CommandLine {
     if (this.refusal !== undefined) return
     this.refusal = reason
     this.refusedOption = option?.join(' ')
+  }
+
+  /** Refuses an option that the allowlist lacks, unless it is tolerated. Returns whether it is. */
+  unlisted(reason: LocalReason, args: readonly string[]): boolean {
+    const isTolerated = this.#tolerance?.allows(args, reason) === true
+    if (isTolerated) this.options.push({ args, stage: 'both', trait: 'one-call', unlisted: reason })
+    else this.refuse(reason, args)
+    return isTolerated
   }
 
   need(reason: LocalReason | undefined, cause = this.#current?.join(' ')): void {
@@ -180,7 +160,7 @@ class WordReader implements CommandLine {
     const { name, meaning, value } = match
     let isPlain = false
     this.#current = args
-    if ('local' in meaning) this.refuse(meaning.local)
+    if ('local' in meaning) this.unlisted(meaning.local, args)
     else if ('role' in meaning) ROLES[meaning.role](this, this.#family, name, value ?? '', args)
     else {
       const { stage, trait, writes, names, needsTree } = meaning
@@ -222,21 +202,25 @@ class WordReader implements CommandLine {
       this.options.push({ args, stage })
       return
     }
+    if (option === undefined && !INNER_OPTIONS.has(arg) && !INNER_FLAGS.has(arg)) {
+      this.unlisted('unknown-option', args)
+      return
+    }
     this.need(option === FEATURE || arg === FEATURE ? 'host-specific' : 'precompiled-header')
     if (option !== undefined) {
       this.options.push({ args: ['-Xclang', option, ...args], stage: 'both', ...(option === FEATURE && NO_PATHS) })
       if (option === '-include-pch') this.namePrecompiled(arg)
       if (option === FEATURE && !/^[+-][\w.-]+$/.test(arg)) this.refuse('unknown-option')
     } else if (INNER_OPTIONS.has(arg)) this.#innerOption = arg
-    else if (INNER_FLAGS.has(arg)) this.options.push({ args, stage: 'both' })
-    else this.refuse('unknown-option')
+    else this.options.push({ args, stage: 'both' })
     if (arg === '-emit-pch' && option === undefined) this.#emitsPrecompiled = true
   }
 
   /** `-Wp,` and `-Xpreprocessor`. */
   preprocessorArgs(args: readonly string[]): void {
     const options = this.#preprocessorArgs.read(args)
-    if (options === undefined) this.refuse('unknown-option')
+    // gcc would compile preprocessed source without it.
+    if (options === undefined && this.unlisted('unknown-option', args)) this.need('unknown-option')
     this.options.push(...(options ?? []))
     // gcc compiles preprocessed source without them.
     const isLost = FAMILIES[this.#family].preprocessed.method === 'directives-only'
@@ -247,7 +231,7 @@ class WordReader implements CommandLine {
   assemblerArgs(passed: readonly string[], args: readonly string[]): void {
     const listings = FAMILIES[this.#family].driver.runsAssembler ? passed.flatMap((arg) => listingOf(arg) ?? []) : []
     const reason = assemblerObjection(listings.length === 0 ? passed : passed.filter((arg) => !listingOf(arg)))
-    if (reason !== undefined) this.refuse(reason)
+    if (reason !== undefined) this.unlisted(reason, args)
     else if (listings.some(({ hasSource }) => hasSource))
       this.options.push({ args, stage: 'compile', trait: 'lists-source' })
     else this.options.push({ args, stage: 'compile', ...(!assemblerUsesPaths(passed) && NO_PATHS) })

@@ -1,5 +1,5 @@
 import { baseName, NULL_DEVICE, slashed } from '../../../base/paths/file-name.ts'
-import type { CommandLine } from './command-line.ts'
+import type { CommandLine } from './classified-line.ts'
 
 /** File names that configure scripts give their tests: autoconf, CMake, meson, distutils, cgo. */
 const TEST_NAME =

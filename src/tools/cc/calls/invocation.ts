@@ -25,6 +25,14 @@ export interface CompilerCall {
   readonly cwd: string
   /** The environment's variables by name. */
   readonly env: ReadonlyMap<string, string>
+  readonly tolerance?: Tolerance | undefined
+}
+
+/** Lets a command line have options that the allowlist refuses. They are then passed on as they are. */
+export interface Tolerance {
+  allows(option: readonly string[], reason: LocalReason): boolean
+  /** Whether such an option takes the following argument as its value. */
+  takesValue(name: string, value: string): boolean
 }
 
 /** The dependency file that a compile writes for `make`. */
@@ -106,6 +114,8 @@ export interface ClassifiedOption {
   readonly paths?: PathUse
   /** The option's value, if `paths` says that it is a path. */
   readonly path?: string
+  /** Why the allowlist refuses it, if it was only tolerated. */
+  readonly unlisted?: LocalReason
 }
 
 /**

@@ -12,7 +12,8 @@ import {
 } from '../../../base/paths/file-name.ts'
 import { FAMILIES } from '../families/families.ts'
 import { compilesCxx, isAppleTarget, targetOf } from './call-target.ts'
-import { type CommandLine, parseCommandLine } from './command-line.ts'
+import type { CommandLine } from './classified-line.ts'
+import { parseCommandLine } from './command-line.ts'
 import { mayHaveLinkerScript, separateCalls, warnsInLink } from './compile-and-link.ts'
 import { isConfigureTest, isStdinTest } from './configure-test.ts'
 import { dependencyOutput, noDependencyOptions } from './dependency-options.ts'
@@ -52,7 +53,7 @@ export function parseInvocation(call: CompilerCall, files: FileReader): Invocati
   const args = expandResponseFiles(call.args, call.cwd, files)
   if (typeof args === 'string')
     return local(args, 'heavy', args === 'response-file' ? unreadArgs(call.args) : undefined)
-  const line = parseCommandLine(call.family, args, compilesCxx(call))
+  const line = parseCommandLine(call.family, args, compilesCxx(call), call.tolerance)
   const parsed = { call, files, args, line }
   return (
     dependencyList(parsed) ??
@@ -116,7 +117,7 @@ function dependencyLists({ call, files, args, line }: ParsedCall): LocalInvocati
     FAMILIES[call.family].driver.checksSourcesFirst && !names.every((name) => files.exists(inFolder(call.cwd, name)))
   const lines = !stops && explicitLanguage === undefined ? linesOfSources(args, names) : undefined
   const lists = lines?.map((args) => {
-    const line = parseCommandLine(call.family, args, compilesCxx(call))
+    const line = parseCommandLine(call.family, args, compilesCxx(call), call.tolerance)
     return dependencyList({ call: { ...call, args }, files, args, line })
   })
   const localOnlyCalls = lists?.flatMap((list) => list?.localOnly ?? []) ?? []
@@ -163,6 +164,7 @@ function preprocessorTest(parsed: ParsedCall): LocalInvocation | undefined {
     call.family,
     args.map((arg) => (arg === '-P' ? '-E' : arg)),
     compilesCxx(call),
+    call.tolerance,
   )
   const written = { ...line, mode: 'assembly', refusal } as const
   const invocation = acceptedCompile({ ...parsed, line: written })

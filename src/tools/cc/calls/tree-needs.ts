@@ -4,7 +4,7 @@ import { NEEDS_TREE } from '../cause-advice.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sanitizerLists } from '../includes/sanitizer-lists.ts'
 import { compilesCxx } from './call-target.ts'
-import type { CommandLine } from './command-line.ts'
+import type { CommandLine } from './classified-line.ts'
 import {
   CAUSE_MAX_LENGTH,
   type CompileInvocation,

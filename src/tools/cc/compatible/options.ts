@@ -16,6 +16,7 @@ export function compileNeeds(invocation: CompileInvocation): CompileNeeds | unde
   // The local assembler may reject another vendor's assembly.
   if (mode !== 'object' && mode !== 'link') return undefined
   if (needsTree !== undefined || extraOutputs.length + extraInputs.length > 0) return undefined
+  if (options.some(({ unlisted }) => unlisted !== undefined)) return undefined
   const names = options.map(({ args: [name = ''] }) => name)
   if (names.some((name) => IDENTICAL_ONLY.test(name))) return undefined
   // What bypasses the driver is missing from the defaults that it reports.

@@ -78,12 +78,16 @@ export interface OptionTable {
   readonly beginnings: ReadonlyMap<string, readonly Entry[]>
 }
 
+/** With `-O -W`, a test builds real projects as if the options that begin like these were unknown. */
+const UNLISTED_IN_TESTS = process.env['HG_UNLISTED_OPTIONS']?.match(/\S+/g) ?? []
+
 /** Builds an option table. A later row overrides an earlier one with the same name. */
 export function optionTable(...tables: readonly (readonly OptionRow[])[]): OptionTable {
   const whole = new Map<string, Entry>()
   const glued = new Map<string, Entry>()
   for (const { value, names, means } of tables.flat()) {
     for (const name of names.trim().split(/\s+/)) {
+      if ('stage' in means && UNLISTED_IN_TESTS.some((start) => name.startsWith(start))) continue
       const entry = { name, value, meaning: means }
       whole.set(name, entry)
       if (value === 'glued' || value === 'either') glued.set(name, entry)

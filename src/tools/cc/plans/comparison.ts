@@ -52,7 +52,7 @@ const effectsOf = oncePerObject((options: readonly ClassifiedOption[]) => {
     hasDebugInfo: has(/^-g/),
     hasLto: has(/^-flto/),
     isVerbose: has(/^-fverbose-asm$/),
-    namesOutput: recordsCommandLine(args) || has(NAMES_OUTPUT),
+    namesOutput: options.some(({ unlisted }) => unlisted) || recordsCommandLine(args) || has(NAMES_OUTPUT),
   }
 })
 

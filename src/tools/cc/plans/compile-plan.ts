@@ -10,6 +10,7 @@ import { relevantEnvironment, withOwnLocale } from '../calls/environment.ts'
 import { expectedOutputs, lacksOptionalOutput } from '../calls/expected-outputs.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { treeCauses } from '../calls/tree-needs.ts'
+import { unlistedAmong, vouchedFor } from '../calls/unlisted-options.ts'
 import type { CcComponents } from '../components.ts'
 import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
 import { FAMILIES } from '../families/families.ts'
@@ -105,7 +106,12 @@ export async function planCompile(
       invocation.needsTree === undefined,
     rememberedEnv: () =>
       scanned.identity && rememberedEnvironment(invocation, scanned.identity.description.tree.files, hello.env),
-    remote: withDecision(components, compile.job, tree, remotePlan(components, call, compile, tree, knownOutputs)),
+    remote: withDecision(
+      components,
+      compile.job,
+      tree,
+      onlyWhereVouched(components, invocation, remotePlan(components, call, compile, tree, knownOutputs)),
+    ),
   })
 }
 
@@ -215,11 +221,30 @@ function remotePlan(
   }
 }
 
+/** A worker applies its own rules, so an option for which the user has vouched goes only where the owner has done so too. */
+function onlyWhereVouched(
+  { peers }: Pick<CcComponents, 'peers'>,
+  { options }: CompileInvocation,
+  remote: RemotePlan,
+): RemotePlan {
+  const vouched = unlistedAmong(options)
+  if (vouched.length === 0) return remote
+  const unable = () =>
+    peers().flatMap(({ id, announcement }) =>
+      vouched.every(({ args }) => vouchedFor(announcement.safeOptions)?.allows(args, 'unknown-option')) ? [] : id,
+    )
+  return {
+    ...remote,
+    placement: (job, tried) => ({ ...(remote.placement?.(job, tried) ?? job), refusedBy: new Set(unable()) }),
+    actionFor: (action, peer) => (unable().includes(peer) ? undefined : remote.actionFor(action, peer)),
+  }
+}
+
 /**
  * Sends the driver's decision with a compile, for the worker to confirm. Workers before 0.6 cannot, so they get no
  * compile that depends on a gcc installation. Nor can they start a compiler by a relative path.
  */
-function withDecision(
+export function withDecision(
   { driverDecisions, peers }: Pick<CcComponents, 'driverDecisions' | 'peers'>,
   { hello, invocation, toolchain, env }: Pick<TreeJob, 'hello' | 'invocation' | 'toolchain' | 'env'>,
   tree: Pick<PackedTree, 'decision'> | undefined,
@@ -241,7 +266,7 @@ function withDecision(
     placement(job, tried) {
       const placed = remote.placement?.(job, tried) ?? job
       const unable = unablePeers()
-      return unable.length === 0 ? placed : { ...placed, refusedBy: new Set(unable) }
+      return unable.length === 0 ? placed : { ...placed, refusedBy: new Set([...unable, ...(placed.refusedBy ?? [])]) }
     },
 
     async prepare(peer) {

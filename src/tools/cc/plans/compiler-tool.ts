@@ -13,6 +13,7 @@ import { syntaxCheckArgs } from '../compatible/commands.ts'
 import { OPT_IN } from '../compatible/opt-in.ts'
 import { compileNeeds } from '../compatible/options.ts'
 import type { CcComponents } from '../components.ts'
+import { planObserved } from '../observed/observed-plan.ts'
 import { isExact, textObjection } from '../preprocessed/preprocess.ts'
 import type { AnswerUse } from '../toolchain/answer-checks.ts'
 import type { OptionsCall } from '../toolchain/config-options.ts'
@@ -40,7 +41,7 @@ export function compilerTool(components: CcComponents): Tool {
 
 async function plan(components: CcComponents, call: Call): Promise<Planned | Untouched> {
   const { env, hello } = call
-  const { tool, cwd } = hello
+  const { cwd } = hello
   const isElsewhere = hasOtherView(components, call)
   const toolchain = await components.toolchains.byDriver(hello.compiler, { cwd, env })
   if (toolchain === undefined) {
@@ -49,10 +50,22 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
     const apparent = apparentReason(hello) ?? reason
     return { ...untouched(call, local(apparent)), isProbe: apparent === 'configure-test', reason }
   }
+  const planned = await planListed(components, call, toolchain)
+  const isRefused = planned.kind === 'untouched' && planned.split === undefined
+  return isRefused ? planObserved(components, call, toolchain, planned) : planned
+}
 
+/** Plans a call by what the allowlist says about its options. */
+async function planListed(components: CcComponents, call: Call, toolchain: Toolchain): Promise<Planned | Untouched> {
+  const { env, hello } = call
+  const { tool, cwd } = hello
+  const isElsewhere = hasOtherView(components, call)
   const args = await concreteArgs(components, call, toolchain)
   const parse = (given: readonly string[]) =>
-    parseInvocation({ family: toolchain.family, toolchain, tool, args: given, cwd, env }, components.files)
+    parseInvocation(
+      { family: toolchain.family, toolchain, tool, args: given, cwd, env, tolerance: components.vouched },
+      components.files,
+    )
   let parsed = parse(args)
   if (parsed.kind === 'local' && MAY_NAME_ARCHITECTURES.has(parsed.reason) && !isElsewhere) {
     const split = await splitArchitectures(components, call, {

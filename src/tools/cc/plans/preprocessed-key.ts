@@ -12,6 +12,7 @@ import type { Call } from '../../../execution/calls/call.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { optionIn } from '../calls/reading-options.ts'
 import { isAssembly, isPreprocessed, LANGUAGES } from '../calls/source-language.ts'
+import { vouchedFacts } from '../calls/unlisted-options.ts'
 import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
@@ -83,6 +84,7 @@ export async function preprocessedKey(
     calledAs ?? '',
     invocation.processor ?? '',
     ...environmentFacts(invocation),
+    ...vouchedFacts(invocation.options),
   ]
   const command = { toolchain: toolchain.id, compiler, cwd, env: shippedEnv, ...treeArguments(invocation) }
   const tree = { files: inputs.files(), links: [], folders: [] }

@@ -14,6 +14,7 @@ import type { CompileInvocation } from '../calls/invocation.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import { hasRandomName, type RandomNames } from '../calls/random-names.ts'
 import { clockUse } from '../calls/time-macros.ts'
+import { vouchedFacts } from '../calls/unlisted-options.ts'
 import type { TargetDecision } from '../includes/default-search-path.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
 import { type DirectoryFacts, type FileNaming, movableRoot, recordsNamesLiterally } from '../keys/movable.ts'
@@ -166,6 +167,7 @@ export class TreePacker {
       facts: [
         ...absoluteLookups,
         ...environmentFacts(invocation),
+        ...vouchedFacts(invocation.options),
         ...(invocation.processor ? [invocation.processor] : []),
         ...(decision?.gcc ? [decision.digest] : []),
         ...(built.linkerSettings ? [built.linkerSettings] : []),

@@ -2,8 +2,10 @@ import { ARGUMENTS_MAX } from '../../../base/limits/limits.ts'
 import { baseName, isFileName, withSuffix } from '../../../base/paths/file-name.ts'
 import type { Sdk } from '../../../protocols/compile.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
-import type { CompileInvocation, OptionStage } from '../calls/invocation.ts'
+import { parseCommandLine } from '../calls/command-line.ts'
+import type { CompileInvocation, OptionStage, Tolerance } from '../calls/invocation.ts'
 import { canCompile, isAssembly, isLanguage, isPreprocessed } from '../calls/source-language.ts'
+import { unlistedAmong } from '../calls/unlisted-options.ts'
 import { FAMILIES } from '../families/families.ts'
 import { assemblerObjection } from '../option-allowlist/assembler.ts'
 import { forwardedStage } from '../option-allowlist/forwarded.ts'
@@ -67,9 +69,11 @@ export function checkRemoteArguments(
   family: CompilerFamily,
   args: readonly string[],
   sdk?: Pick<Sdk, 'folder'>,
+  tolerance?: Tolerance,
 ): CheckedArguments {
   if (args.length > ARGUMENTS_MAX) return refused('')
   const table = FAMILIES[family].driver.options
+  const unlisted = tolerance ? unlistedAmong(parseCommandLine(family, args, false, tolerance).options) : []
   let inputPath: string | undefined
   let output: string | undefined
   let stops = 0
@@ -84,6 +88,11 @@ export function checkRemoteArguments(
     }
     if (FAMILIES[family].preprocessed.workerFlags.includes(arg)) {
       at += 1
+      continue
+    }
+    const tolerated = unlisted.find((option) => option.args.every((each, offset) => each === args[at + offset]))
+    if (tolerated !== undefined) {
+      at += tolerated.args.length
       continue
     }
     const match = matchOption(table, args, at)

@@ -4,7 +4,8 @@ import { baseName, isDevice, isFileName, withSuffix } from '../../../base/paths/
 import { compilerFamily, isCxxDriver } from '../../../toolchain/compiler-names.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { LOCAL_REASONS } from '../../reasons.ts'
-import { type CommandLine, parseCommandLine } from '../calls/command-line.ts'
+import type { CommandLine } from '../calls/classified-line.ts'
+import { parseCommandLine } from '../calls/command-line.ts'
 import { dependencyOutput } from '../calls/dependency-options.ts'
 import { unsafeLinkOption } from './link-args.ts'
 

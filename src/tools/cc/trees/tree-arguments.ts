@@ -1,6 +1,6 @@
 import { baseName, isDevice, withSuffix } from '../../../base/paths/file-name.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
-import type { CompileInvocation } from '../calls/invocation.ts'
+import type { CompileInvocation, Tolerance } from '../calls/invocation.ts'
 import { NO_FILES } from '../calls/local-files.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import { parseInvocation } from '../calls/parse-invocation.ts'
@@ -40,6 +40,7 @@ export interface UntrustedCall {
   readonly cwd: string
   /** The files that the client asks for. */
   readonly outputs?: readonly string[]
+  readonly tolerance?: Tolerance | undefined
 }
 
 /**
@@ -52,9 +53,10 @@ export function checkedTreeOutputs({
   args,
   cwd,
   outputs = [],
+  tolerance,
 }: UntrustedCall): readonly string[] | undefined {
   if (args.some((arg) => arg.includes('\0') || arg.startsWith('@'))) return undefined
-  const invocation = parseInvocation({ family, tool, args, cwd, env: new Map() }, NO_FILES)
+  const invocation = parseInvocation({ family, tool, args, cwd, env: new Map(), tolerance }, NO_FILES)
   if (invocation.kind === 'compile') {
     // The module map, which names the exported interface, has not arrived yet.
     const exported = invocation.modules?.kind === 'map' ? outputs.filter(isModuleInterface).slice(0, 1) : []

@@ -8,16 +8,20 @@ import { sha256 } from '../../../base/data/digest.ts'
 import { messageOf } from '../../../base/errors.ts'
 import type { RequestedTree, RunnableToolchain, WorkerRules } from '../../../contract/worker-rules.ts'
 import type { CompileRequest, WorkerRefusal } from '../../../protocols/compile.ts'
+import { OBSERVER_LOG } from '../../../protocols/compile.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
 import type { AnyToolchain, CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { refusalFor, refused } from '../../../worker/worker-tool.ts'
 import { compilesCxx } from '../calls/call-target.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import { isShippedVariable } from '../calls/environment.ts'
+import type { Tolerance } from '../calls/invocation.ts'
+import { vouchedFor } from '../calls/unlisted-options.ts'
 import { isDiagnosticsFormat, withoutRecordedOptions } from '../diagnostics/choose-format.ts'
 import { FAMILIES } from '../families/families.ts'
 import { requestLookup } from '../keys/identity.ts'
 import { isPortableLtrans, PORTABLE_FILES } from '../lto/ltrans-call.ts'
+import { OBSERVED_ON_WORKER } from '../observed/observable-options.ts'
 import { writesListing } from '../option-allowlist/assembler.ts'
 import { sdkIn } from '../preprocessed/sdk.ts'
 import { checkRemoteArguments } from '../preprocessed/text-arguments.ts'
@@ -28,15 +32,20 @@ import { ltoCompilerIn } from '../toolchain/shipped-files.ts'
 import { checkedTreeOutputs } from '../trees/tree-arguments.ts'
 import { equivalentToolchainRefusal } from './equivalence-refusal.ts'
 import { gccMarkers, withGccMarkers } from './gcc-markers.ts'
+import { observedRequests } from './observed-requests.ts'
 import { linkedCompiler, relocatedClang } from './relocated-compiler.ts'
 
 interface CcRulesComponents {
   readonly clock: Pick<Clock, 'now'>
   readonly ltoCompilers: { digestOf(toolchain: AnyToolchain): Promise<string | undefined> }
+  /** The worker's own setting. A client's does not count here. */
+  readonly safeOptions?: readonly string[]
+  /** Whether it runs unlisted options under the observer. That takes a mesh key and the full sandbox. */
+  readonly observes?: boolean
 }
 
 /** How a worker runs gcc and clang for a peer. */
-export function ccRules({ clock, ltoCompilers }: CcRulesComponents): WorkerRules {
+export function ccRules({ clock, ltoCompilers, safeOptions, observes }: CcRulesComponents): WorkerRules {
   const ltoCompilerOf = async ({ toolchain, inventory }: RunnableToolchain) => {
     if (inventory !== undefined) return ltoCompilerIn(inventory)?.digest
     const hasOne = toolchain.family && FAMILIES[toolchain.family].driver.ltoInterface === 'lto-wrapper'
@@ -47,10 +56,15 @@ export function ccRules({ clock, ltoCompilers }: CcRulesComponents): WorkerRules
       const { sdk, lto1 } = request
       if (sdk !== undefined && sdkIn(sdk.folder, files)?.settings !== sdk.settings) return 'toolchain-missing'
       if (lto1 !== undefined && (await ltoCompilerOf(runnable)) !== lto1) return 'toolchain-missing'
-      return refusalOf(request, runnable, tree)
+      if (!isObserved(request)) return refusalOf(request, runnable, tree, vouchedFor(safeOptions))
+      if (!observes || request.input.kind !== 'tree') return 'arguments-refused'
+      // Equivalence is proven only for listed options.
+      if (runnable.toolchain.equivalenceArgs !== undefined) return 'inexact'
+      const outputs = request.outputs.filter((path) => path !== OBSERVER_LOG)
+      return refusalOf({ ...request, outputs }, runnable, tree, OBSERVED_ON_WORKER)
     },
-    run: withGccMarkers(confirmedRuns(clock, compile)),
-    lookup: requestLookup,
+    run: withGccMarkers(confirmedRuns(clock, observedRequests(clock, compile))),
+    lookup: (request, ...inputs) => (isObserved(request) ? undefined : requestLookup(request, ...inputs)),
     // An SDK is a directory of this machine, which a shipped toolchain cannot see.
     suitsCopy: ({ sdk, args }, inventory) => sdk === undefined && hasCompilerFor(inventory, args),
     ignoresLocation: ({ args }) => isBackendCall(args),
@@ -61,11 +75,16 @@ export function ccRules({ clock, ltoCompilers }: CcRulesComponents): WorkerRules
   }
 }
 
+function isObserved({ outputs }: CompileRequest): boolean {
+  return outputs.includes(OBSERVER_LOG)
+}
+
 /** Checks a request against the same option allowlist that the client used. Undefined if it may run. */
 function refusalOf(
   request: CompileRequest,
   { toolchain: { family, equivalenceArgs }, answersTo }: RunnableToolchain,
   tree: RequestedTree,
+  tolerance: Tolerance | undefined,
 ): WorkerRefusal | undefined {
   const { args, cwd, env, input, outputs, format, sdk } = request
   if (family === undefined) return 'toolchain-missing'
@@ -83,13 +102,13 @@ function refusalOf(
     return isBackend && outputs.every((path) => path === REMOTE_OUTPUT) ? undefined : 'arguments-refused'
   }
   if (input.kind === 'text') {
-    const checked = checkRemoteArguments(family, args, sdk)
+    const checked = checkRemoteArguments(family, args, sdk, tolerance)
     // The file that is put in place must be the one that is compiled, and the output one that is asked for.
     const consistent = checked.ok && checked.inputPath === input.path && outputs.includes(checked.output)
     return consistent ? undefined : 'arguments-refused'
   }
   if (!answersTo(input.compiler)) return 'tree-refused'
-  const written = new Set(checkedTreeOutputs({ family, tool: input.compiler, args, cwd, outputs }))
+  const written = new Set(checkedTreeOutputs({ family, tool: input.compiler, args, cwd, outputs, tolerance }))
   return written.size > 0 && outputs.every((path) => written.has(path)) ? undefined : 'arguments-refused'
 }
 
@@ -108,9 +127,20 @@ async function compile(
   // Debug information names the working directory as PWD does, which may lead through symbolic links.
   const env = [`PATH=${programFolders(toolchain).join(delimiter)}`, `PWD=${cwd}`, ...formatted.env]
   const run = (args: readonly string[]) =>
-    runner.run({ ...placed, ...(calledAs && { calledAs }), args, cwd, env, outputs }, signal)
+    runner.run(
+      {
+        ...placed,
+        ...(calledAs && { calledAs }),
+        ...(isObserved(request) && { isObserved: true }),
+        args,
+        cwd,
+        env,
+        outputs,
+      },
+      signal,
+    )
   const args = [...equivalenceArgs, ...formatted.args]
-  const piped = pipedStages(family, args)
+  const piped = isObserved(request) ? args : pipedStages(family, args)
   let result: RunResult
   try {
     result = await run(piped)

@@ -2,28 +2,26 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ifThere } from '../../base/files/if-there.ts'
-import { parseLog } from '../../observer/observer-log.ts'
-import { observerBeside } from '../../observer/observer-program.ts'
-import { pathFolders } from '../../toolchain/program-folders.ts'
-import { findInPath } from '../../toolchain/toolchain-driver.ts'
-import type { ToolCheck } from '../definition.ts'
+import { ifThere } from '../../../base/files/if-there.ts'
+import { parseLog } from '../../../observer/observer-log.ts'
+import { observerBeside } from '../../../observer/observer-program.ts'
+import type { ToolCheck } from '../../definition.ts'
 
-const LOSS = 'Rust programs and crates that load macros are not cached'
+const LOSS = 'compiles with unlisted options, Rust programs and crates that load macros are not cached'
 const RUN_MAX_MS = 10_000
 
-/** Observes a program, on machines that have cargo. */
+/** Observes a program, to find out whether tracing is allowed. */
 export const OBSERVER_CHECK: ToolCheck = {
   name: 'observer',
-  run(launcherPath, path) {
-    if (process.platform !== 'linux' || findInPath('cargo', pathFolders(path, '/')) === undefined) return undefined
+  run(launcherPath) {
+    if (process.platform !== 'linux') return undefined
     const folder = observerBeside(launcherPath)
     if (folder === undefined)
       return {
         found: `it cannot be loaded, so ${LOSS}`,
         todo: 'install hybridgrid again, at a path without spaces, `:` or `$`',
       }
-    if (canObserve(folder)) return { found: 'it sees what Rust macros and linkers read' }
+    if (canObserve(folder)) return { found: 'it sees what compilers, plugins, Rust macros and linkers read' }
     return {
       found: `it cannot trace programs, so ${LOSS}`,
       todo: 'allow ptrace: it needs Linux 5.3, kernel.yama.ptrace_scope of at most 1, and no other tracer',

@@ -1,0 +1,193 @@
+import { asBuffer } from '../../../base/data/bytes.ts'
+import { bytesOf } from '../../../base/data/content.ts'
+import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { isProcessPath } from '../../../base/paths/process-path.ts'
+import type { CompileResult } from '../../../cache/compile-result.ts'
+import type { Accepted, DiagnosticsReader, RemotePlan } from '../../../contract/action.ts'
+import { REFUSAL_REMEMBERED_MS } from '../../../execution/executors/peer-refusals.ts'
+import type { RemoteResult } from '../../../execution/remote/remote-result.ts'
+import { parseLog } from '../../../observer/observer-log.ts'
+import { OBSERVER_LOG } from '../../../protocols/compile.ts'
+import type { PeerId } from '../../../protocols/mesh.ts'
+import { objectState } from '../../../toolchain/formats/object-formats.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { namesAmong } from '../../shared/input-lists.ts'
+import type { Observation, ObservedAction } from '../../shared/observed/observed-action.ts'
+import { inputAccesses } from '../../shared/observed/observed-paths.ts'
+import { namesProcessor } from '../../shared/observed/processor.ts'
+import { isShippedVariable } from '../calls/environment.ts'
+import { lacksOptionalOutput } from '../calls/expected-outputs.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
+import { parseInvocation } from '../calls/parse-invocation.ts'
+import { argsOf } from '../calls/shared-options.ts'
+import { unlistedAmong } from '../calls/unlisted-options.ts'
+import type { CcComponents } from '../components.ts'
+import { withDecision } from '../plans/compile-plan.ts'
+import { concreteArgs, runsOtherPrograms } from '../plans/concrete-call.ts'
+import { ParsedCompile } from '../plans/parsed-compile.ts'
+import type { PackedTree } from '../plans/tree-packer.ts'
+import { baselineArgs, beyondBaseline } from './baseline.ts'
+import type { CcObserving, PortableOptions } from './components.ts'
+import { OBSERVED_ON_WORKER } from './observable-options.ts'
+import { firstBeyondTree, withOmittedDirectories } from './tree-coverage.ts'
+
+type Components = CcComponents & CcObserving
+
+export interface ObservedCompile {
+  readonly observed: ObservedAction
+  readonly toolchain: Toolchain
+  readonly reader: DiagnosticsReader
+}
+
+/** How an observed compile may go to peers. */
+export interface Distribution {
+  /** Undefined until a local run has shown that its options need nothing beyond the input tree and the toolchain. */
+  readonly remote: RemotePlan | undefined
+  /** Finds that out from a local run. */
+  learn(observation: Observation, result: CompileResult): Promise<void>
+}
+
+/** What is needed to send a compile, and to judge the answer. */
+interface Prepared {
+  readonly tree: PackedTree
+  readonly baseline: Observation
+}
+
+/** Undefined if the mesh is open, no peer observes, or the call depends on this machine. */
+export async function distributionOf(
+  components: Components,
+  compile: ObservedCompile,
+): Promise<Distribution | undefined> {
+  const { table, log, baselines, portableOptions, settings, peers } = components
+  const { observed, toolchain, reader } = compile
+  const { call } = observed.command
+  if (settings.meshKey === undefined || !peers().some(({ announcement }) => announcement.observes)) return undefined
+  const invocation = await portableInvocation(components, compile)
+  if (invocation === undefined) return undefined
+  const parsed = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })
+  const pack = async (): Promise<Prepared | undefined> => {
+    const tree = await parsed.scan({ timeSlice: call.timeSlice })
+    if (!tree?.distributable || tree.clocks.usesDate || tree.clocks.usesTime) return undefined
+    const baseline = await baselines.of(observed.command, baselineArgs(invocation))
+    return baseline && { tree, baseline }
+  }
+  let packing: ReturnType<typeof pack> | undefined
+  const prepare = () => (packing ??= pack())
+  const key = JSON.stringify([toolchain.id, baselineArgs(invocation), argsOf(unlistedAmong(invocation.options))])
+  const shown = portableOptions.get(key)
+  const isLost = (name: string) => call.env.has(name) && name !== 'PWD' && !isShippedVariable(`${name}=`)
+  const maySend = shown !== undefined && !namesAmong(shown.variables, 'variable').some(isLost)
+  return {
+    remote: maySend
+      ? withDecision(components, parsed.job, undefined, remotePlan(components, compile, shown, prepare))
+      : undefined,
+    async learn({ accesses, variables, plugins }, result) {
+      if (portableOptions.get(key) !== undefined || plugins.size > 0 || !isUsual(invocation, result)) return
+      const { tree, baseline } = (await prepare()) ?? {}
+      if (tree === undefined || baseline === undefined) return
+      const { path } = firstBeyondTree(table, tree, beyondBaseline(accesses, baseline.accesses)) ?? {}
+      if (path !== undefined) return log.debug('an observed compile needs more than its input tree', { path })
+      portableOptions.set(key, {
+        variables: variables.filter((each) => !baseline.variables.includes(each)),
+        pausedUntil: new Map(),
+      })
+    },
+  }
+}
+
+/** The compile in a form that means the same on a worker, apart from what its unlisted options do. */
+async function portableInvocation(
+  components: Components,
+  { observed, toolchain, reader }: ObservedCompile,
+): Promise<CompileInvocation | undefined> {
+  const { call } = observed.command
+  const { hello, env } = call
+  if (reader.format === undefined || isProcessPath(env.get('PWD'))) return undefined
+  const args = await concreteArgs(components, call, toolchain)
+  const concrete = { ...hello, family: toolchain.family, toolchain, args, env, tolerance: OBSERVED_ON_WORKER }
+  const parsed = parseInvocation(concrete, components.files)
+  if (parsed.kind === 'local' || namesProcessor(parsed.args) || runsOtherPrograms(components, call, parsed))
+    return undefined
+  const complete = await components.implicitOptions.withInputs({ ...concrete, after: call.began.now }, parsed)
+  return complete.kind === 'compile' && complete.environment === undefined ? complete : undefined
+}
+
+/** Whether a result is an object with at most diagnostics. Any other text may describe the machine that printed it. */
+function isUsual({ mode, output }: CompileInvocation, result: CompileResult): boolean {
+  const main = bytesOf(result.outputs.get(output))
+  return main !== undefined && (mode !== 'object' || objectState(main) === 'complete') && printsOnlyDiagnostics(result)
+}
+
+function printsOnlyDiagnostics({ stdout, stderr }: Pick<CompileResult, 'stdout' | 'stderr'>): boolean {
+  return stdout.length === 0 && (stderr.length === 0 || /(?:warning|note|remark):/.test(asBuffer(stderr).toString()))
+}
+
+function remotePlan(
+  components: Components,
+  { observed, toolchain }: ObservedCompile,
+  shown: PortableOptions,
+  prepare: () => Promise<Prepared | undefined>,
+): RemotePlan {
+  const { clock, peers, treePacker } = components
+  const { peer: only } = observed.command.call.options
+  const isAble = (peer: PeerId) =>
+    peers().some(({ id, announcement }) => id === peer && announcement.observes) &&
+    treePacker.mayGoTo(peer, toolchain) &&
+    clock.now() >= (shown.pausedUntil.get(peer) ?? Number.NEGATIVE_INFINITY)
+  let prepared: Prepared | undefined
+  return {
+    placement(job) {
+      const refusedBy = new Set(peers().flatMap(({ id }) => (isAble(id) ? [] : id)))
+      return { ...job, refusedBy, ...(only && { only: new Set([only]), remoteOnly: true }) }
+    },
+
+    async prepare() {
+      observed.watchInputs()
+      prepared = await prepare()
+      return prepared === undefined ? 'unknown-option' : undefined
+    },
+
+    actionFor(action, peer) {
+      if (prepared === undefined || !isAble(peer)) return undefined
+      const { root: _, ...request } = prepared.tree.request
+      return {
+        ...action,
+        command: { ...request, outputs: [...request.outputs, OBSERVER_LOG] },
+        inputs: prepared.tree.shipment,
+      }
+    },
+
+    async accept(answer, { outputs }, peer) {
+      if (prepared === undefined) return 'internal'
+      const accepted = await confirmed(components, observed, { ...prepared, ...shown }, answer)
+      if (accepted === 'extra-input') shown.pausedUntil.set(peer, clock.now() + REFUSAL_REMEMBERED_MS)
+      return typeof accepted !== 'string' && lacksOptionalOutput(outputs, answer.outputs) ? 'extra-output' : accepted
+    },
+  }
+}
+
+/** A worker's result counts only if its compiler found, at every path, what it would have found on this machine. */
+async function confirmed(
+  { table, log }: Components,
+  observed: ObservedAction,
+  { tree, baseline, variables }: Prepared & PortableOptions,
+  { outputs: all, exitCode, stdout, stderr }: RemoteResult,
+): Promise<Accepted> {
+  const bytes = bytesOf(all.get(OBSERVER_LOG))
+  const seen = bytes && bytes.length <= PRINTED_MAX_BYTES ? parseLog(bytes, tree.request.cwd) : undefined
+  if (!seen?.isComplete) return 'extra-input'
+  const inputs = inputAccesses(seen, observed.command)
+  if ('reason' in inputs) return exitCode === 0 ? 'extra-output' : 'remote-failed'
+  const accesses = withOmittedDirectories(table, tree, inputs)
+  const stranger = firstBeyondTree(table, tree, accesses)
+  if (stranger !== undefined) {
+    log.info('a peer’s compiler found something else at a path', { path: stranger.path })
+    return 'extra-input'
+  }
+  if (exitCode !== 0) return 'remote-failed'
+  if (!printsOnlyDiagnostics({ stdout, stderr })) return 'remote-printed'
+  const result = { outputs: new Map([...all].filter(([path]) => path !== OBSERVER_LOG)), stdout, stderr }
+  const whole = { accesses: [...baseline.accesses, ...accesses], variables: [...baseline.variables, ...variables] }
+  const identity = await observed.identify(result, { ...baseline, ...whole })
+  return 'reason' in identity ? 'inputs-changed' : { result, identity, readFrom: 'copies' }
+}

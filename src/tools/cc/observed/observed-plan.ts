@@ -1,0 +1,129 @@
+import { inFolder } from '../../../base/paths/file-name.ts'
+import type { Uncached } from '../../../cache/uncached.ts'
+import type { Planned, Untouched } from '../../../contract/tool.ts'
+import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
+import { noting } from '../../../inputs/dependencies.ts'
+import { pathFolders } from '../../../toolchain/program-folders.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { findInPath, isBinary, isNameOf } from '../../../toolchain/toolchain-driver.ts'
+import { lookUpObserved } from '../../shared/observed/observed-action.ts'
+import type { ObservedCommand } from '../../shared/observed/observed-command.ts'
+import { observedPlan } from '../../shared/observed/observed-plan.ts'
+import { processorFacts } from '../../shared/observed/processor.ts'
+import { relevantEnvironment, shippedWithoutLocale } from '../calls/environment.ts'
+import { expectedOutputs } from '../calls/expected-outputs.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
+import { unlistedAmong } from '../calls/unlisted-options.ts'
+import type { CcComponents } from '../components.ts'
+import { isReproducible } from '../plans/comparison.ts'
+import { writeOutputs } from '../plans/delivery.ts'
+import { readerOf } from '../plans/diagnostics.ts'
+import { decisionIn, NAMES_INPUT } from '../toolchain/driver-decision.ts'
+import { type DriverRun, dryRunOf } from '../toolchain/drivers.ts'
+import { programsFor } from '../toolchain/needed-programs.ts'
+import { localOnlyArguments } from '../trees/tree-arguments.ts'
+import type { CcObserving } from './components.ts'
+import { isCompilerStage, isUnobservable, mayBeObserved } from './observable-options.ts'
+import { distributionOf } from './observed-on-peers.ts'
+import { parseObserved } from './observed-parse.ts'
+
+/** Has a compile that the allowlist refuses run under the observer. If that cannot be done, the call stays `refused`. */
+export async function planObserved(
+  given: CcComponents,
+  call: Call,
+  toolchain: Toolchain,
+  refused: Untouched,
+): Promise<Planned | Untouched> {
+  const { hello, launcher } = call
+  const { reason, cause } = refused
+  if (!given.observing || !launcher || refused.light || !(mayBeObserved(reason) || reason === 'several-sources'))
+    return refused
+  if (reason === 'extra-input' && cause === undefined) return refused // It includes a pipe or a device.
+  if (hasOtherView(given, call) || !isNameOf(hello.compiler, toolchain.driver)) return refused
+  const components = Object.assign({}, given, given.observing)
+  const invocation = await parseObserved(components, call, toolchain)
+  if (invocation === undefined) return refused
+  noting()?.addObstacle('it is observed')
+  if (launcher.isRecording) return refused
+  const dryRun = await dryRunFor(components, call, toolchain, invocation)
+  if (dryRun?.exitCode !== 0) return refused
+
+  const command = await commandOf(call, toolchain, invocation, dryRun)
+  const uncached = objectionTo(components, call, invocation, dryRun) ?? (await components.baselines.objection(command))
+  if (uncached !== undefined) return { ...refused, uncached }
+  // gcc's specs files may add options that decide what it records.
+  const stageOptions = dryRun.commands.flat().filter((arg) => /^-(?:g|flto|frecord|fverbose)/.test(arg))
+  const reader = readerOf(components, call, toolchain, [...invocation.args, ...stageOptions])
+  const observed = await lookUpObserved(components, command, launcher.closed)
+  const { remote, learn } = (await distributionOf(components, { observed, toolchain, reader })) ?? {}
+  if (remote !== undefined) components.toolchainsInUse?.note(toolchain, programsFor(invocation))
+  const [first] = unlistedAmong(invocation.options)
+  const why =
+    reason === 'several-sources' && first?.unlisted
+      ? { reason: first.unlisted, cause: first.args.join(' ') }
+      : { reason, cause }
+  return observedPlan(components, observed, {
+    ...why,
+    reader,
+    remote,
+    onObserved: learn,
+    outputs: expectedOutputs(invocation, command.outputs),
+    deliver: (...delivery) => writeOutputs(components, invocation, ...delivery),
+  })
+}
+
+/** The commands that the options lead to, with what specs and configuration files add. */
+function dryRunFor(
+  { drivers }: CcObserving,
+  { hello, env }: Call,
+  toolchain: Toolchain,
+  { options, language }: CompileInvocation,
+): Promise<DriverRun | undefined> {
+  const kept = options.flatMap(({ args, unlisted }) => (!unlisted && NAMES_INPUT.test(args[0] ?? '') ? [] : args))
+  return drivers.run({ ...hello, toolchain, env }, { args: dryRunOf(kept, language), state: hello.cwd })
+}
+
+async function commandOf(
+  call: Call,
+  toolchain: Toolchain,
+  invocation: CompileInvocation,
+  { commands, stderr }: DriverRun,
+): Promise<ObservedCommand> {
+  const processor = await processorFacts([...invocation.args, ...commands.flat()])
+  return {
+    call,
+    toolchain,
+    source: invocation.source,
+    outputs: localOnlyArguments(invocation).outputs,
+    directories: invocation.options.flatMap(({ path }) => path ?? []),
+    // The decision shows what the driver makes of a `native` in one of its files. A worker reads no response file.
+    facts: [decisionIn(stderr), ...processor, ...shippedWithoutLocale(call.env), ...invocation.args],
+    drawsSeed: !isReproducible(invocation) || commands.flat().some((arg) => /^-f(?:lto|compare-debug)/.test(arg)),
+    mayStart: isCompilerStage,
+    isPublic: (name) => relevantEnvironment([`${name}=`]).length > 0,
+  }
+}
+
+/** What the dry run shows to be beyond the observer. Such a call is not even traced, since that could change it. */
+function objectionTo(
+  { table }: CcObserving,
+  { hello, env }: Call,
+  { args }: CompileInvocation,
+  { commands, files }: DriverRun,
+): Uncached | undefined {
+  const programs = commands.flatMap(([name = '', second]) => {
+    if (second === undefined) return [] // clang's note `(in-process)`.
+    return name.includes('/')
+      ? inFolder(hello.cwd, name)
+      : (findInPath(name, pathFolders(env.get('PATH'), hello.cwd)) ?? name)
+  })
+  const passed = commands.flat()
+  const cause =
+    programs.find((path) => !isBinary(path) || !isCompilerStage(path)) ??
+    passed.find((arg) => isUnobservable(arg) && arg !== '-cc1as')
+  if (cause !== undefined) return { reason: 'unobserved', cause }
+  // Capturing messages for a terminal takes options, which must neither be recorded nor override those of a file.
+  const recordsOptions = [...args, ...passed].some((arg) => /###|embed-bitcode/.test(arg))
+  const setsFormat = () => files.read.some((path) => /color|diagnostics|message-length/.test(`${table.read(path)}`))
+  return hello.stderrIsTerminal && (recordsOptions || setsFormat()) ? { reason: 'terminal' } : undefined
+}

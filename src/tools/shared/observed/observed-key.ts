@@ -1,0 +1,103 @@
+import type { TreeFile } from '../../../action/input-tree.ts'
+import { Tree } from '../../../action/tree.ts'
+import { getOrInsert } from '../../../base/collections/memoize.ts'
+import { sha256 } from '../../../base/data/digest.ts'
+import { inFolder } from '../../../base/paths/file-name.ts'
+import { type ActionKey, encodeList } from '../../../cache/digest.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
+import { pathFolders } from '../../../toolchain/program-folders.ts'
+import { findInPath } from '../../../toolchain/toolchain-driver.ts'
+import { kindAndName, type ListedInput, type ListedKey, namesAmong } from '../input-lists.ts'
+import type { ObservedCommand, ObservingComponents } from './observed-command.ts'
+import { entryAt } from './observed-paths.ts'
+
+/** Change it when the rules for inputs change. */
+const ENCODING = 'hybridgrid observed action 1'
+/** The loader and the C library read these without calling `getenv`. */
+const UNREPORTED_VARIABLES = ['LD_LIBRARY_PATH', 'GCONV_PATH']
+
+/** The key of an observed command, with these inputs as they are in `pass`. */
+export async function observedKey(
+  components: ObservingComponents,
+  command: ObservedCommand,
+  inputs: readonly ListedInput[],
+  pass: number,
+): Promise<ListedKey> {
+  const { call, toolchain, source, outputs, facts } = command
+  const { compiler, calledAs = compiler, args, cwd, stderrIsTerminal } = call.hello
+  const always = [`file:${inFolder(cwd, source)}`, `place:${cwd}`] as const
+  const { files, pathStates } = await stateOfInputs(components, command, new Set([...always, ...inputs]), pass)
+  const variables = namesAmong(inputs, 'variable')
+  const hashed = (name: string) => `${name}=${sha256(JSON.stringify([call.env.get(name)]))}`
+  const env = [...UNREPORTED_VARIABLES, ...variables].map(hashed)
+  const tree = Tree.of({ files })
+  const lists = [
+    [ENCODING, toolchain.id, compiler, calledAs, cwd],
+    args,
+    env,
+    facts,
+    [tree.digest('twins'), pathStates],
+  ]
+  const unusual = variables.filter((name) => call.env.get(name) && !command.isPublic(name))
+  const isPrivate = unusual.length > 0
+  // Only stderr is stored for each format.
+  const suitsTerminal = ({ stdout }: { readonly stdout: Uint8Array }) => stdout.length === 0 || !stderrIsTerminal
+  return {
+    key: sha256(lists.map(encodeList).join('')) as ActionKey,
+    names: outputs,
+    isLocal: isPrivate,
+    toStored: (result) => (suitsTerminal(result) ? { ...result, ...(isPrivate && { isPrivate }) } : undefined),
+    fromStored: (result) => (suitsTerminal(result) ? result : undefined),
+    // A lookup that finds no list knows no variables, and must not blame those that every compiler reads.
+    description: { toolchain: toolchain.id, compiler, cwd, args, env: unusual.map(hashed), tree, pathStates },
+    step: { cwd, source, output: outputs[0] ?? '' },
+    inputs,
+  }
+}
+
+/** The files among some inputs, and a digest of all else that counts of their paths. */
+export async function stateOfInputs(
+  { table, toolchains }: Pick<ObservingComponents, 'table' | 'toolchains'>,
+  { call, toolchain }: Pick<ObservedCommand, 'call' | 'toolchain'>,
+  inputs: Iterable<ListedInput>,
+  pass: number,
+): Promise<{ readonly files: readonly TreeFile[]; readonly pathStates: string }> {
+  const realPath = realPathFinder(table)
+  // The toolchain's ID covers their contents.
+  const parts = new Set(toolchains.partsOf(toolchain).map((path) => realPath(table.lookup(path, pass))))
+  const firstNames = new Map<string, string>()
+  const files: TreeFile[] = []
+  const states: unknown[] = []
+  for (const input of inputs) {
+    const [kind, path] = kindAndName(input)
+    states.push(input)
+    if (kind === 'program') states.push(findInPath(path, pathFolders(call.env.get('PATH'), call.hello.cwd)))
+    if (kind === 'terminal') states.push(call.hello.stderrIsTerminal)
+    if (kind === 'program' || kind === 'variable' || kind === 'terminal') continue
+    const entry = entryAt(table, path, pass)
+    const { state, stat } = entry
+    const real = state === 'absent' ? '' : realPath(entry)
+    states.push(state, real)
+    if (kind === 'names') states.push(table.namesIn(path).toSorted())
+    if (stat === undefined || parts.has(real)) continue
+    if (kind === 'times') states.push(stat.size, stat.mtimeMs)
+    if (kind !== 'file') continue
+    // `#pragma once` takes hard links for one file.
+    states.push(getOrInsert(firstNames, `${stat.dev} ${stat.ino}`, () => path))
+    const content = await table.digest(entry)
+    if (content !== undefined) files.push({ path, ...content, mtimeSeconds: Math.floor(stat.mtimeMs / 1000) })
+    else states.push(stat)
+  }
+  return { files, pathStates: sha256(JSON.stringify(states)) }
+}
+
+/** Resolves the paths of many files, and each of their directories only once. */
+export function realPathFinder(table: PathTable): (entry: FileEntry) => string {
+  const directories = new Map<string, string>()
+  const resolve = (path: string) => getOrInsert(directories, path, () => table.realPath(path) ?? path)
+  return ({ path, folder, name, stat }) =>
+    stat === undefined || stat.link !== undefined || folder.path === '/'
+      ? resolve(path)
+      : `${resolve(folder.path)}/${name}`
+}

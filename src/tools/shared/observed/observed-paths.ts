@@ -1,0 +1,88 @@
+import { posix } from 'node:path'
+import { isAtOrBelow } from '../../../action/shown-paths.ts'
+import { folderOf, inFolder, NULL_DEVICE } from '../../../base/paths/file-name.ts'
+import type { Uncached } from '../../../cache/uncached.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
+import { type Access, hasPath, isOfKernel, type ObserverLog } from '../../../observer/observer-log.ts'
+import { pathFolders } from '../../../toolchain/program-folders.ts'
+import type { ListedInput } from '../input-lists.ts'
+import type { ObservedCommand } from './observed-command.ts'
+
+/** Messages are stored by their language, and `ld.so.cache` changes with every installed package. */
+const IGNORED =
+  /^\/etc\/ld\.so\.cache$|^\/usr\/(?:lib|share)\/locale(?:-langpack)?\/|\/gconv-modules|\/terminfo\/|\/observe\.so$/
+/** What runtime libraries read to size their heaps and thread pools. */
+const OF_RUNTIME =
+  /^\/(?:proc\/(?:self\/maps|meminfo|filesystems|sys\/vm\/.*)|sys\/(?:devices\/system\/cpu|kernel\/mm)\b.*)$/
+
+/** The accesses to a run's inputs, without its outputs and temporary files. Returns a reason if it has done more than read those. */
+export function inputAccesses(
+  { accesses, remaining }: Pick<ObserverLog, 'accesses' | 'remaining'>,
+  { call, outputs: names, drawsSeed }: Pick<ObservedCommand, 'call' | 'outputs' | 'drawsSeed'>,
+): readonly Access[] | Uncached {
+  const outputs = new Set(names.map((name) => posix.normalize(inFolder(call.hello.cwd, name))))
+  const writes = ({ kind, found }: Access) => kind === 'write' || (kind === 'make-folder' && found === 'nothing')
+  const made = new Set<string>()
+  const existing = new Set(accesses.flatMap(({ found, path }) => (found === 'nothing' ? [] : path)))
+  const inputs: Access[] = []
+  for (const access of accesses) {
+    const { kind, found, path } = access
+    if (kind === 'other-call') return { reason: 'side-effect', cause: `system call ${path}` }
+    if (!hasPath(access) || path === NULL_DEVICE || (IGNORED.test(path) && !writes(access))) continue
+    if (drawsSeed && kind === 'open' && path === '/dev/urandom') continue
+    const normal = /\/[./]/.test(path) ? posix.normalize(path) : path
+    const effect = { reason: 'side-effect', cause: path } as const
+    if (isOfKernel(normal) || found === 'other') {
+      if (kind !== 'look-up' && !(kind === 'open' && OF_RUNTIME.test(normal))) return effect
+    } else if (outputs.has(normal)) {
+      if (kind === 'open' && !made.has(path)) return effect
+      if (kind === 'write') made.add(path)
+    } else if (!writes(access)) inputs.push(access)
+    else if (!isAtOrBelow(path, made)) {
+      if (found !== 'nothing' || remaining.includes(path)) return effect
+      // Removing a file that does not exist has no effect, but only while that is so.
+      if (existing.has(path)) made.add(path)
+      else inputs.push({ kind: 'look-up', found, path })
+    }
+  }
+  return inputs.filter(({ path }) => !isAtOrBelow(path, made))
+}
+
+/** A path as it is in `pass`. A directory's listing, which `lookup` may use, has neither `.` nor `..`. */
+export function entryAt(table: PathTable, path: string, pass: number): FileEntry {
+  return /\/\.{0,2}$/.test(path) ? table.file(path) : table.lookup(path, pass)
+}
+
+/** What is at a path in `pass`, in the words of the observer's log. */
+export function foundAt(table: PathTable, path: string, pass: number): Access['found'] {
+  const { state } = entryAt(table, path, pass)
+  return state === 'file' || state === 'folder' ? state : 'nothing'
+}
+
+/** Lists the inputs that these accesses show. A file that was never opened counts by its size and time. */
+export function listedPaths(
+  { call }: Pick<ObservedCommand, 'call'>,
+  accesses: readonly Access[],
+): readonly ListedInput[] {
+  const { compiler, args, cwd } = call.hello
+  // A directory that the command names may be searched even if PATH lacks it.
+  const command = [compiler, ...args].join()
+  const searched = pathFolders(call.env.get('PATH'), cwd)
+  const onlyInPath = new Set(searched.filter((directory) => !directory.startsWith(cwd) && !command.includes(directory)))
+  const temporary = ['TMPDIR', 'TMP', 'TEMP'].map((name) => call.env.get(name))
+  const byPath = Map.groupBy(accesses, ({ path }) => path)
+  const inputs: ListedInput[] = []
+  for (const [path, all] of byPath) {
+    const isOpened = all.some(({ kind }) => kind === 'open')
+    const [directory, name, found] = [folderOf(path), path.slice(path.lastIndexOf('/') + 1), all[0]?.found]
+    const isSearch = searched.includes(directory) && byPath.has(`${searched[0]}/${name}`)
+    if (isSearch) inputs.push(`program:${name}`)
+    if (found === 'file')
+      inputs.push(isOpened || all.some(({ kind }) => kind === 'execute') ? `file:${path}` : `times:${path}`)
+    else if (found === 'folder' && isOpened) inputs.push(`names:${path}`)
+    else if (!(isSearch && !isOpened && onlyInPath.has(directory)) && !temporary.includes(path))
+      inputs.push(`place:${path}`)
+  }
+  return inputs
+}

@@ -1,0 +1,206 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, before, suite, test } from 'node:test'
+import { MARKER_NAME } from '../../../src/execution/privacy/marker.ts'
+import { mustRun } from '../../lab/command.ts'
+import { flushNodes } from '../../lab/nodes.ts'
+import { programsMissing } from '../../lab/support.ts'
+import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
+import { type OracleMesh, startKeyedMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
+import { ComparedProject, HGBUILD } from './compared-project.ts'
+
+const skip =
+  (process.platform !== 'linux' && 'only Linux has the observer') || programsMissing('gcc', 'clang', 'strace')
+const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-observed-')))
+after(() => rmSync(root, { recursive: true, force: true }))
+
+const SOURCE = '#include <stdio.h>\n#include "sub/value.h"\nint value = VALUE;\n'
+const FILES = { 'a.c': SOURCE, 'b.c': SOURCE, 'first/sub/other.h': '', 'second/sub/value.h': '#define VALUE 1\n' }
+/** The allowlist lacks this spelling of `-fsigned-char`. */
+const UNLISTED = '--signed-char -Ifirst -Isecond'
+
+suite('in an open mesh, a compile with an unlisted option', { skip }, () => {
+  let mesh: OracleMesh
+  before(async () => {
+    mesh = await startOracleMesh('trees')
+  })
+  after(() => mesh.stop())
+  const project = (files = {}) => new ComparedProject(root, mesh, { ...FILES, ...files })
+
+  for (const cc of ['gcc', 'clang']) {
+    test(`stays local, and is cached by what ${cc} read and looked for`, async () => {
+      const [at, command] = [project(), `${cc} ${UNLISTED} -g -MD -c a.c`]
+      await at.expect(command, 'local cache')
+      await at.expect(command, 'cache', {
+        env: { PATH: `/nowhere:${process.env['PATH']}`, MAKEFLAGS: '-j3', OTHER: '1' },
+      })
+      at.write('second/sub/value.h', '#define VALUE 2\n#warning two\n')
+      await at.expect(command, 'local cache')
+      await at.expect(command, 'local cache', { stderr: 'terminal', env: { TERM: 'xterm' } })
+      at.write('first/sub/value.h', '#define VALUE 3\n')
+      await at.expect(command, 'local cache')
+      await project().expect(command, 'local')
+      at.write('a.c', 'int broken(')
+      await at.expect(command, 'failed failed')
+    })
+
+    test(`is not cached if ${cc} expands the date, unless that is fixed`, async () => {
+      const at = project({ 'a.c': '#define JOIN(a, b) a##b\nint size = sizeof JOIN(_, _DATE__);\n' })
+      await at.expect(`${cc} ${UNLISTED} -c a.c`, 'tells-time')
+      if (cc !== 'gcc') return // clang 14 ignores the variable.
+      for (const SOURCE_DATE_EPOCH of ['1', '1000000'])
+        await at.expect(`gcc ${UNLISTED} -c a.c`, 'local cache', { env: { SOURCE_DATE_EPOCH } })
+    })
+  }
+
+  test('depends on a file that only the option names', async () => {
+    const at = project({ 'a.c': '__asm__(".include \\"data.s\\"");\n' })
+    for (const byte of [1, 2]) {
+      at.write('asm/data.s', `.byte ${byte}\n`)
+      await at.expect('gcc -Wa,-Iasm -c a.c', 'local cache')
+    }
+  })
+
+  test('depends on the times that a precompiled header checks', async () => {
+    const at = project({ 'all.h': 'int all;\n' })
+    await at.shell('clang -x c-header all.h -o all.bin')
+    await at.expect(`clang ${UNLISTED} -Wp,-include-pch,all.bin -c a.c`, 'local cache')
+    await at.shell('touch -d 2001-01-01 all.h')
+    await at.expect(`clang ${UNLISTED} -Wp,-include-pch,all.bin -c a.c`, 'failed')
+  })
+
+  test('is not cached if it writes another file, or reports times', async () => {
+    const at = project()
+    await at.expect('gcc -Isecond -fdump-tree-original -c a.c', 'side-effect side-effect')
+    await at.expect('clang -Isecond -MJ a.json -c a.c', 'side-effect side-effect')
+    assert.equal((await at.ours('gcc -Isecond -ftime-report -c a.c'.split(' '))).place, 'untouched')
+    assert.equal((await at.ours('clang -Isecond -Wp,-mllvm,--time-passes -c a.c'.split(' '))).place, 'untouched')
+  })
+
+  test('has the driver tell a value from a source', () => project().expect('gcc -Isecond -J b.c -c a.c', 'local cache'))
+
+  test('depends on another assembler, which must not be a script', async () => {
+    const at = project()
+    const env = { PATH: `${at.cwd}/tools:${process.env['PATH']}` }
+    await at.shell('mkdir tools; cp "$(command -v as)" tools')
+    for (const command of ['gcc -Isecond -c a.c', 'clang -fno-integrated-as -Btools -Isecond -c a.c'])
+      for (let version = 0; version < 2; version += 1) {
+        await at.shell('echo >> tools/as')
+        await at.expect(command, 'local cache', { env })
+      }
+    at.write('tools/as', '#!/bin/sh\nexec /usr/bin/as "$@"\n')
+    await at.expect('gcc -Isecond -c a.c', 'unobserved', { env })
+  })
+
+  test('leaves a pipe to the compiler', async () => {
+    const at = project()
+    const prefix = ['bash', '-c', 'exec "$@" --include <(echo "int piped;")', 'bash']
+    await at.expect('gcc -Isecond -c a.c', 'untouched untouched', { prefix })
+  })
+
+  test('says so if it cannot be traced', () =>
+    project().expect(`gcc ${UNLISTED} -c a.c`, 'tracing-refused', { prefix: ['strace', '-f', '-o', '/dev/null'] }))
+
+  /** gcc reaches its plugin through a specs file, as it does Fedora's annobin. */
+  for (const command of ['gcc -specs=plugin.specs -Isecond -c a.c', 'clang -fplugin=./plugin.so -Isecond -c a.c']) {
+    test(`depends on all that a plugin learns: ${command}`, async () => {
+      const at = project({ 'plugin.specs': '*cc1_options:\n+ -fplugin=./plugin.so\n\n' })
+      const plugin = (body: string) => {
+        const includes = ['stdio', 'stdlib', 'time', 'unistd'].map((name) => `#include <${name}.h>\n`).join('')
+        const entries = 'int plugin_is_GPL_compatible; int plugin_init(void) { return 0; } extern char **environ;'
+        at.write('plugin.c', `${includes}${entries} __attribute__((constructor)) static void run(void) { ${body} }`)
+        return at.shell('gcc -shared -fPIC plugin.c -o plugin.so')
+      }
+      await plugin('fputs(getenv("TERM"), stderr);')
+      for (const TERM of ['one', 'two']) await at.expect(command, 'local cache', { env: { TERM } })
+      await plugin('if (isatty(2)) fputs("a terminal\\n", stderr);')
+      await at.expect(command, 'local cache')
+      await at.expect(command, 'terminal', { stderr: 'terminal', env: { TERM: 'xterm' } })
+      for (const body of ['time(0);', 'getpid();', 'if (!*environ) abort();', 'system("true");']) {
+        await plugin(body)
+        await at.expect(command, 'unobserved')
+      }
+      await plugin('fgetc(fopen("/dev/urandom", "r"));')
+      await at.expect(command, 'side-effect')
+    })
+  }
+})
+
+suite('with a mesh key, a compile with an unlisted option', { skip }, () => {
+  let mesh: OracleMesh
+  before(async () => {
+    mesh = await startKeyedMesh()
+  })
+  after(() => mesh.stop())
+  const project = (files = {}) => new ComparedProject(root, mesh, { ...FILES, ...files })
+
+  for (const cc of ['gcc', 'clang']) {
+    test(`goes to the worker once ${cc} has run it locally`, async () => {
+      const [at, command] = [project(), `${cc} ${UNLISTED} -g -MD -c`]
+      await at.expect(`${command} a.c`, 'local')
+      await at.expect(`${command} b.c`, 'peer cache')
+      at.write('first/sub/value.h', '#define VALUE 3\n#warning three\n')
+      await at.expect(`${command} b.c`, 'peer cache')
+      at.write('b.c', 'int broken(')
+      await at.expect(`${command} b.c`, 'failed-on-peer')
+      at.write(MARKER_NAME, '')
+      await at.expect(`${command} a.c`, 'local cache')
+    })
+
+    test(`does not take the result of a ${cc} that has missed a file`, async () => {
+      const [at, command] = [
+        project(),
+        `${cc} --include-prefix=./ --include-with-prefix-before=hidden -isystem second -c`,
+      ]
+      await at.expect(`${command} a.c`, 'local')
+      await at.expect(`${command} b.c`, 'peer')
+      at.write('hidden/sub/value.h', '#define VALUE 4\n')
+      await at.expect(`${command} b.c`, 'local cache')
+    })
+  }
+
+  test('stays local if it reads a further file, or asks the processor', async () => {
+    const at = project({ 'more.h': 'int more;\n', 'more.rsp': '-include more.h\n' })
+    for (const option of ['-Wp,@more.rsp', '--machine-tune=native'])
+      for (const source of ['a.c', 'b.c']) await at.expect(`gcc ${option} -Isecond -c ${source}`, 'local cache')
+  })
+
+  test('is a hit for a colleague, unless a plugin has read a variable that may be a secret', async () => {
+    const at = project({ 'plugin.c': 'char *getenv(); __attribute__((constructor)) void run() { getenv("TOKEN"); }' })
+    await at.shell('gcc -w -shared -fPIC plugin.c -o plugin.so')
+    const command = 'clang -fplugin=./plugin.so -Isecond -c a.c'
+    for (const [env, place] of [
+      [{}, 'cache'],
+      [{ TOKEN: 'secret' }, 'local'],
+    ] as const) {
+      await at.expect(command, 'local cache', { env })
+      await flushNodes(...mesh.homes)
+      await at.expect(command, place, { env: { ...env, HG_HOME: mesh.homes[1] ?? '' } })
+    }
+  })
+})
+
+test('an option for which the user vouches goes only to workers whose owners have done so too', { skip }, async (t) => {
+  const nodes: LoopbackNode[] = []
+  t.after(() => stopLoopbackNodes(nodes))
+  const start = async (name: string, ...flags: readonly string[]) => {
+    const node = await startLoopbackNode(root, name, { others: [...nodes], flags })
+    nodes.push(node)
+    return node
+  }
+  const vouching = '--safe-options=--signed-char;-fplugin='
+  const at = new ComparedProject(root, await start('client', '--slots', '0', vouching), FILES)
+  const doubter = await start('doubter')
+  await at.expect(`gcc ${UNLISTED} -c a.c`, 'local cache')
+  await flushNodes(...nodes)
+  await at.expect(`gcc ${UNLISTED} -c a.c`, 'local', doubter)
+  const why = await mustRun([join(HGBUILD, '../hg'), 'why', 'a.c'], { cwd: at.cwd, env: doubter.env })
+  assert.match(why, /safe-options\s+=\s+\["--signed-char"\]/)
+
+  // Like a PC, it takes only preprocessed source.
+  await start('believer', '--no-trees', vouching)
+  await at.expect(`gcc ${UNLISTED} -c b.c`, 'peer cache', { env: { HG_FALLBACK: 'off' } })
+  assert.equal((await at.ours('gcc -fplugin=./none.so -c a.c'.split(' '))).job?.reason, 'plugin')
+})
