@@ -118,7 +118,7 @@ async function checkLauncher(): Promise<Diagnosis> {
 function ofTool({ name, run }: ToolCheck): Check {
   return {
     name,
-    async run({ env }) {
+    async run() {
       const result = run(launcherFile)
       return result === undefined ? [] : { verdict: result.todo === undefined ? 'ok' : 'warn', ...result }
     },

@@ -30,6 +30,7 @@ suite('settings', () => {
       cacheSize: 5 * 1024 ** 3,
       cacheRemote: undefined,
       cacheRemoteMode: 'read-write',
+      safeOptions: [],
       sampling: true,
       sharedDebugInfo: false,
       compatible: false,

@@ -96,6 +96,7 @@ test('a log without its end, and a list with files of the kernel, are refused', 
     accesses: [{ kind: 'open', found: 'file', path: '/w/a.rs' }],
     reports: [{ topic: 'variable', library: 'm.so', detail: 'A', next: 1 }],
     usedImports: ['environ'],
+    remaining: [],
     isComplete: true,
   })
   assert.equal(parseLog(Buffer.from('ofa.rs\0'), '/w').isComplete, false)
