@@ -15,7 +15,7 @@ export function namedDirectories(
   const hasPathsInTypes = !FAMILIES[family].outputs.mapsAllFileNames
   // File names alternate with the code that follows their line markers.
   const parts = text.split(LINE_MARKER)
-  const code = parts.filter((_, at) => at % 2 === 0).join('\n')
+  const code = parts.map((part, at) => (at % 2 === 0 ? withoutMessages(part, parts[at - 1] ?? '') : '')).join('\n')
   const namesFunction = (part: string, at: number) =>
     at % 2 === 0 && FUNCTION_NAME.test(part) && !isStandardHeader(parts[at - 1] ?? '')
   const isUnclear =
@@ -25,6 +25,14 @@ export function namedDirectories(
     code.match(PRAGMA)?.some((pragma) => !PLAIN_PRAGMAS.some((pattern) => pattern.test(pragma.trim())))
   // Compilers may escape bytes outside ASCII, so only the part before them is sure to appear.
   return isUnclear ? directories : directories.filter((directory) => code.includes(directory.replace(/[^ -~].*/s, '')))
+}
+
+/**
+ * pybind11 3 has its own path in messages of templates that few modules instantiate. They go to a function that is never
+ * inlined and only throws them, so that, as with `assert`, an object holds such a path in full or does not depend on it.
+ */
+function withoutMessages(code: string, file: string): string {
+  return file.includes('/include/pybind11/') ? code.replace(/\bpybind11_fail\((?:\s*"[^"\\\n]*")+\s*\);/g, '') : code
 }
 
 const LINE_MARKER = /^# \d+ "((?:[^"\\\n]|\\.)*)"(?: \d)*$/m
