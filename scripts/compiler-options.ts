@@ -71,8 +71,12 @@ export function processorOptions(compiler: string): readonly string[] {
 
 /** The options that clang takes after `-mllvm` and that have a value, which `says` names: `uint`, `filename`. */
 export function llvmOptions(clang: string): readonly ToldOption[] {
-  const help = printed(clang, ['-mllvm', '--help-list-hidden', '-fsyntax-only', '-x', 'c', '/dev/null'])
+  const help = llvmHelp(clang)
   return [...help.matchAll(/^ +(--[\w-]+)\[?=<([^>]+)>/gm)].map(([, name = '', says = '']) => ({ name, says }))
+}
+
+export function llvmHelp(clang: string): string {
+  return printed(clang, ['-mllvm', '--help-list-hidden', '-fsyntax-only', '-x', 'c', '/dev/null'])
 }
 
 /** A line each: the name, a tab, what it does. */

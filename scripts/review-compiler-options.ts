@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { unknownOptions } from './compiler-options.ts'
+import { wrappedNames } from './wrapped-names.ts'
 
 // An option that no table knows keeps a compile local. For a new compiler:
 // - `node scripts/review-compiler-options.ts clang-99` lists what it says of such options (without a name: gcc and clang)
@@ -9,7 +10,6 @@ import { unknownOptions } from './compiler-options.ts'
 // - `node scripts/review-compiler-options.ts --harmless -fNAME -mNAME=` puts the others into harmless-names.ts
 
 const LIST = join(import.meta.dirname, '../src/tools/cc/option-allowlist/harmless-names.ts')
-const LINE_MAX_LENGTH = 120
 
 const args = process.argv.slice(2)
 if (args[0] === '--harmless') addHarmless(args.slice(1))
@@ -23,20 +23,7 @@ function listUnknown(compiler: string): void {
 function addHarmless(options: readonly string[]): void {
   const lists = readFileSync(LIST, 'utf8').replaceAll(/(?<='-(\w)': names\(`\n)[^`]*/g, (list, letter: string) => {
     const added = options.filter((name) => name[1] === letter).map((name) => name.slice(2))
-    return wrapped([...new Set([...list.trim().split(/\s+/), ...added])].sort())
+    return wrappedNames([...new Set([...list.trim().split(/\s+/), ...added])].sort())
   })
   writeFileSync(LIST, lists)
-}
-
-function wrapped(names: readonly string[]): string {
-  const lines: string[] = []
-  let line = ''
-  for (const name of names) {
-    if (line.length + name.length >= LINE_MAX_LENGTH) {
-      lines.push(line)
-      line = ''
-    }
-    line += `${line === '' ? '' : ' '}${name}`
-  }
-  return `${[...lines, line].join('\n')}\n`
 }

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
+import { globSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { suite, test } from 'node:test'
+import { cmakeOptions, mesonOptions, refusedAmong } from '../../scripts/build-system-options.ts'
 import {
   compilerOptions,
   driverOptions,
@@ -8,9 +12,11 @@ import {
   processorOptions,
   unknownOptions,
 } from '../../scripts/compiler-options.ts'
+import { llvmSwitches, switchObserver } from '../../scripts/llvm-switches.ts'
 import { compilerFamily } from '../../src/toolchain/compiler-names.ts'
 import { parseCommandLine } from '../../src/tools/cc/calls/command-line.ts'
 import { FAMILIES } from '../../src/tools/cc/families/families.ts'
+import { LLVM_SWITCHES } from '../../src/tools/cc/option-allowlist/llvm-switches.ts'
 import { matchOption } from '../../src/tools/cc/option-allowlist/option.ts'
 
 /** What a compiler says of an option that reads or writes the file that it names; `list=<file>` has a row of its own. */
@@ -63,10 +69,67 @@ suite('the options of LLVM', () => {
 
     test(`${clang}: those that are allowed by the end of their name take a number, not a file`, { skip }, () => {
       const isAllowed = (arg: string) => matchOption(FAMILIES.clang.driver.options, ['-mllvm', arg], 0) !== undefined
-      const byKind = llvmOptions(clang).filter(({ name }) => isAllowed(`${name}=1`) && !isAllowed(`${name}=x`))
+      const byKind = llvmOptions(clang).filter(({ name }) => isAllowed(`${name}=999`) && !isAllowed(`${name}=x`))
       assert.ok(byKind.length > 100)
       assert.deepEqual(
         byKind.filter(({ says }) => !/^(?:u?int|u?long|number|N|x|size)$/.test(says)),
+        [],
+      )
+    })
+
+    test(`${clang}: no listed switch is suspect or takes a string`, { skip }, () => {
+      const switches = llvmSwitches(clang).filter(({ name }) => LLVM_SWITCHES.has(name))
+      assert.ok(switches.length > 500)
+      assert.deepEqual(
+        switches.filter(({ isSuspect }) => isSuspect),
+        [],
+      )
+      const names = new Set([...LLVM_SWITCHES].map((name) => `--${name.split('=')[0]}`))
+      const valued = llvmOptions(clang).filter(({ name }) => names.has(name))
+      assert.deepEqual(
+        valued.filter(({ says }) => !/^(?:value|u?int)$/.test(says)),
+        [],
+      )
+    })
+  }
+
+  const canObserve = process.platform === 'linux' && spawnSync('/usr/bin/clang-19', ['--version']).status === 0
+  test('observing a compile finds the switches that print or read', {
+    skip: !canObserve && 'clang-19 for Linux is not installed',
+  }, (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'hg-llvm-'))
+    t.after(() => rmSync(directory, { recursive: true }))
+    const tried = ['enable-ipra', 'cgscc-inline-replay=/dev/null', 'print-before-all']
+    assert.deepEqual(tried.filter(switchObserver('/usr/bin/clang-19', directory)), ['enable-ipra'])
+  })
+})
+
+/** What build systems have in the same files, and why it is not allowed. */
+const LEFT_OUT: Readonly<Record<string, RegExp>> = {
+  'for clang-cl': /^-(?:std:|clang:|imsvc$)/,
+  'for the assembler': /^--(?:MD|defsym)$/,
+  'for clang before 3.4': /^-gcc-toolchain$/,
+  'for the compilers of ARTOS and OS/2': /^-(?:Xp|Zomf)$/,
+  'for queries and links': /^-[vPZ]$/,
+  'writes no object': /^-fmodule-only$/,
+  'records the front end’s command line': /^-fembed-bitcode$/,
+}
+
+suite('the options that build systems add', () => {
+  const systems = [
+    ['CMake', cmakeOptions, '/usr/share/cmake-*/Modules', '--dependent-lib=msvcrt'],
+    ['Meson', mesonOptions, '/usr/lib/python3/dist-packages/mesonbuild', '-fvisibility=hidden'],
+  ] as const
+  for (const [name, optionsIn, pattern, example] of systems) {
+    const directories = globSync(pattern)
+    test(`${name}: each is allowed, or left out for a reason`, {
+      skip: directories.length === 0 && `${name} is not installed`,
+    }, () => {
+      const lists = directories.flatMap(optionsIn)
+      assert.ok(lists.flat().includes(example))
+      const isLeftOut = (option: string) => Object.values(LEFT_OUT).some((each) => each.test(option))
+      assert.deepEqual(
+        refusedAmong(lists).filter((option) => !isLeftOut(option)),
         [],
       )
     })

@@ -122,6 +122,34 @@ inMesh('the cache', 'alone', (newProject) => {
     await project.compile(command)
   })
 
+  test('follows the files of --config, after the default ones', async () => {
+    const project = newProject()
+    project.write('llvm/bin/clang.cfg', '-DBOARD=2')
+    project.write('flags/hardened.cfg', '-fPIE -Wl,-z,now @board.cfg')
+    project.write('flags/board.cfg', '-UBOARD -DBOARD=3')
+    const absolute = [project.clang, '-Werror', `--config=${project.folder}/flags/hardened.cfg`]
+    await project.cached(absolute)
+    project.write('flags/board.cfg', '-UBOARD -DBOARD=4')
+    await project.cached(absolute)
+    project.write('flags/board.cfg', '')
+    await project.cached([project.clang, '--no-default-config', '--config', 'flags/hardened.cfg'])
+  })
+
+  test('follows the files of --config, which come after the default ones and before the command line', async () => {
+    const [project, other] = [newProject(), newProject()]
+    project.write('llvm/bin/clang.cfg', '-DBOARD=2')
+    project.write('flags/hardened', '-O2 @more')
+    project.write('flags/more', '-UBOARD -DBOARD=3')
+    other.write('flags/hardened', '-UBOARD -DBOARD=5')
+    const command = [project.clang, '-O0', '--config', 'flags/hardened']
+    await project.cached(command)
+    await other.cached(command)
+    project.write('flags/more', '-UBOARD -DBOARD=4')
+    await project.cached(command)
+    project.write('flags/more', '-save-temps')
+    assert.equal(await project.compile(command), 'local extra-output')
+  })
+
   for (const below of ['.', 'TARGET/VERSION']) {
     test(`is not used where gcc finds a specs file in ${below} of LIBRARY_PATH`, async () => {
       const project = newProject()
@@ -330,6 +358,12 @@ for (const way of ['trees', 'text'] as const) {
       const project = newProject()
       project.write('llvm/bin/aarch64-unknown-linux-gnu.cfg', '-DBOARD=7')
       await project.compile([project.clang, '--target=aarch64-linux-gnu'])
+    })
+
+    test('compiles with the file of --config', async () => {
+      const project = newProject()
+      const file = project.write('hardened.cfg', '-fPIE -DBOARD=6')
+      assert.equal(await project.compile([CLANG ?? '', `--config=${file}`]), 'remote worker')
     })
 
     test('compiles with the configuration file beside the link that -no-canonical-prefixes selects', async () => {

@@ -1,4 +1,4 @@
-import { isHarmlessLlvmOption } from './inner-names.ts'
+import { isHarmlessLlvmOption, isPathFreeLlvmOption } from './inner-names.ts'
 import { type OptionRow, optionTable } from './option.ts'
 import { SHARED_OPTIONS } from './shared.ts'
 import { UNSUPPORTED_OPTIONS } from './unsupported.ts'
@@ -211,7 +211,7 @@ const CLANG_ROWS: readonly OptionRow[] = [
     // In a link-only command, clang warns that this option is unused.
     means: {
       stage: 'both',
-      paths: 'none',
+      isPathFree: isPathFreeLlvmOption,
       trait: 'one-call',
       accepts: isHarmlessLlvmOption,
       plain: true,

@@ -1,8 +1,9 @@
+import { LLVM_SWITCHES } from './llvm-switches.ts'
 import { optionTable } from './option.ts'
 
 /**
  * Options for clang's front end (`-Xclang`) and for LLVM (`-mllvm`) that only affect code generation. Hundreds of
- * others read or write files, load code or print, so only options seen in real builds are listed.
+ * others read or write files, load code or print, so this file lists only options seen in real builds.
  */
 
 /** The allowed options of a single `-Xclang` that the driver does not have; `forwardedStage` judges the others. */
@@ -38,6 +39,13 @@ export const FRONTEND_OPTIONS = optionTable([
 
 /** Whether an argument of `-mllvm` only affects code generation. LLVM accepts one or two dashes. */
 export function isHarmlessLlvmOption(arg: string): boolean {
+  const setting = /^--?(.+)$/.exec(arg)?.[1] ?? ''
+  const name = /^([\w-]+)=(?:[01]|true|false)$/.exec(setting)?.[1] ?? setting
+  return isPathFreeLlvmOption(arg) || LLVM_SWITCHES.has(setting) || LLVM_SWITCHES.has(name)
+}
+
+/** Whether it is also known to bring no path into the output. */
+export function isPathFreeLlvmOption(arg: string): boolean {
   const [, name = '', value = ''] = /^--?([\w-]+)(?:=(.*))?$/s.exec(arg) ?? []
   return LLVM_NAMES.has(name) || (/^-?\d+$/.test(value) && TUNES_PASS.test(name) && !HAS_SIDE_EFFECTS.test(name))
 }

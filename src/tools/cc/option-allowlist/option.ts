@@ -30,6 +30,8 @@ export type OptionMeaning =
       readonly stage: OptionStage
       readonly trait?: OptionTrait
       readonly paths?: PathUse
+      /** Tells the values for which `paths` is `none`. */
+      readonly isPathFree?: (value: string) => boolean
       /** The suffix of an extra file that the option makes the compiler write next to the output. */
       readonly writes?: string
       /** The kind of file that the value names: an extra input, an extra output or a precompiled header. */
@@ -125,6 +127,7 @@ function holdsFor(meaning: OptionMeaning, value: string): boolean {
 /** How an option can bring a path into the output. */
 export function pathUseOf({ meaning, value = '' }: OptionMatch): PathUse | undefined {
   if (!('stage' in meaning)) return undefined
+  if (meaning.isPathFree?.(value)) return 'none'
   return meaning.known?.get(listedName(meaning.known, value)) ?? meaning.paths
 }
 

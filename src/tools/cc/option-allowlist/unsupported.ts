@@ -65,7 +65,7 @@ const OTHERS = `
 --ssaf-extract-summaries= --ssaf-include-local-entities --ssaf-list-extractors --ssaf-list-formats
 --ssaf-tu-summary-file= -clangir-enable-idiom-recognizer -clangir-lib-opt -clangir-lib-opt= -fcrash-diagnostics-tar=
 -fdebug-record-sysroot -fno-debug-record-sysroot -fno-modules-driver -fno-openmp-target-fast -fopenmp-target-fast
--nolibsycl
+-nolibsycl -stdlib=
 `
 
 /**

@@ -10,6 +10,7 @@ import { UNPROVEN, type Uncached, uncachedFor } from '../../../cache/uncached.ts
 import type { Produced } from '../../../contract/action.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { splitConfigFiles } from '../calls/config-file-options.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import { hasRandomName } from '../calls/random-names.ts'
@@ -107,7 +108,7 @@ export class ResultCheck {
 
   #withCommand(inputs: InputPaths): InputPaths {
     const { compiler, args, cwd } = this.#init.call.hello
-    const paths = [compiler]
+    const paths = [compiler, ...splitConfigFiles(args).names]
     expandResponseFiles(args, cwd, this.#components.files, paths)
     return joinPaths(inputs, { probed: pathsIn(cwd, paths) })
   }
@@ -192,14 +193,14 @@ export class ResultCheck {
     }
   }
 
-  /** Whether the compiler and the contents of the call's `@file`s are still the same. */
+  /** Whether the compiler and the contents of the call's `@file`s and `--config` files are still the same. */
   async #meansTheSame(): Promise<boolean> {
     const components = this.#components
     const { call, invocation, toolchain } = this.#init
     const { compiler, args, cwd } = call.hello
     const present = await components.toolchains.byDriver(compiler)
     if (present?.id !== toolchain.id || runsOtherPrograms(components, call, invocation)) return false
-    if (!args.some((arg) => arg.startsWith('@'))) return true
+    if (!args.some((arg) => arg.startsWith('@') || arg.startsWith('--config'))) return true
     const now = expandResponseFiles(await concreteArgs(components, call, toolchain), cwd, components.files)
     return (
       typeof now !== 'string' &&

@@ -1,6 +1,8 @@
+import { isAbsolute } from 'node:path'
 import { oncePerObject } from '../../../base/collections/memoize.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
+import { splitConfigFiles } from '../calls/config-file-options.ts'
 import type { CompilerCall } from '../calls/invocation.ts'
 import type { FileReader } from '../calls/local-files.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'
@@ -21,7 +23,7 @@ export interface OptionsCall extends CompilerCall {
 }
 
 /**
- * Writes the options of clang's default configuration files into the command line. The option allowlist, the include
+ * Writes the options of clang's configuration files into the command line. The option allowlist, the include
  * scanner and the action key then treat them like any others, and a worker's own files play no part. The result depends
  * on no configuration file, or else is a command line that the allowlist keeps local.
  */
@@ -30,28 +32,32 @@ export async function withConfigOptions(
   call: OptionsCall,
 ): Promise<readonly string[]> {
   const { toolchain, args, cwd, env } = call
-  if (!toolchain.configurable && !args.some((arg) => arg === BESIDE_LINK || arg.startsWith('@'))) return args
-  const expanded = expandResponseFiles(args, cwd, files)
-  if (typeof expanded === 'string' || !(toolchain.configurable || expanded.includes(BESIDE_LINK))) return args
+  const { names, rest } = splitConfigFiles(args)
+  const isConfigured = toolchain.configurable || names.length > 0
+  if (!isConfigured && !args.some((arg) => arg === BESIDE_LINK || arg.startsWith('@'))) return args
+  const expanded = expandResponseFiles(rest, cwd, files)
+  if (typeof expanded === 'string' || !(isConfigured || expanded.includes(BESIDE_LINK))) return args
   const { sources, options, mode, asks } = parseCommandLine('clang', expanded, false)
-  if (sources.length === 0 || asks || expanded.includes(NO_CONFIG)) return args
+  if (sources.length === 0 || asks || (names.length === 0 && expanded.includes(NO_CONFIG))) return args
+  const local = names.length > 0 ? args : [STAYS_LOCAL, ...args]
   const selecting = options.flatMap(({ args }) => (SELECTS_FILES.test(args[0] ?? '') ? args : []))
   const run = await drivers.run(call, {
-    args: dryRunOf([...selecting, '-v'], 'c'),
+    args: dryRunOf([...names.map((name) => `--config=${name}`), ...selecting, '-v'], 'c'),
     variables: { HOME: env.get('HOME') },
   })
-  if (run?.exitCode !== 0 || run.configFolders.length === 0) return [STAYS_LOCAL, ...args]
+  if (run?.exitCode !== 0 || run.configFolders.length === 0) return local
   const hasFiles = run.files.read.length > 0
   // A worker that compiles preprocessed source runs the driver by its real path, and would find the files beside that.
   if (!hasFiles && !(toolchain.configurable && selecting.includes(BESIDE_LINK))) return args
   const { configured, affectsLinks, commands } = configurationOf(run)
-  if ((affectsLinks && mode === 'link') || recordsCommandLine([...configured, ...expanded]))
-    return [STAYS_LOCAL, ...args]
+  if ((affectsLinks && mode === 'link') || recordsCommandLine([...configured, ...expanded])) return local
+  // For a relative name, `<CFGDIR>` depends on how PWD spells the working directory.
+  if (names.some((name) => !isAbsolute(name)) && configured.some((arg) => arg.includes('/'))) return args
   const explicit = asArguments(configured)
   const query = { args: dryRunOf([...explicit, ...selecting, '-v'], 'c'), state: run.files.stamp }
   // The driver treats some options differently on the command line.
   const again = hasFiles ? await drivers.run(call, query) : run
-  return [...(again && configurationOf(again).commands === commands ? explicit : [STAYS_LOCAL]), ...args]
+  return again && configurationOf(again).commands === commands ? [...explicit, ...rest] : local
 }
 
 /** The files are read after their stamps were taken, so that no edit goes unnoticed. */
@@ -77,5 +83,5 @@ const NO_CONFIG = '--no-default-config'
 const STAYS_LOCAL = '--config=default'
 /** Makes clang search next to the symlink that it was invoked by. */
 const BESIDE_LINK = '-no-canonical-prefixes'
-/** Options that go into the target triple (`computeTargetTriple` in clang's driver), or choose the driver's directory. */
-const SELECTS_FILES = /^(?:--?target|-arch$|-m(?!llvm$)|-(?:no-)?canonical-prefixes$)/
+/** Options that go into the target triple (`computeTargetTriple` in clang's driver), or choose where the driver looks. */
+const SELECTS_FILES = /^(?:--?target|-arch$|-m(?!llvm$)|-(?:no-)?canonical-prefixes$|--no-default-config$)/

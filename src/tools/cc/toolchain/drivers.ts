@@ -153,7 +153,7 @@ export function namesRelativePath(args: readonly string[], variables: Variables 
   return [...named, ...listed].some((path) => !isAbsolute(path))
 }
 
-const NAMES_DIRECTORY = /^-(?:-sysroot|isysroot|-gcc-toolchain|-gcc-install-dir|resource-dir)=?(.*)/
+const NAMES_DIRECTORY = /^-(?:-sysroot|isysroot|-gcc-toolchain|-gcc-install-dir|resource-dir|-config(?==))=?(.*)/
 
 function readsFromWorkingDirectory({ stderr, files }: DriverRun): boolean {
   return mentionsSpecs(stderr) && files.read.some((path) => !stderr.includes(`Reading specs from ${path}`))

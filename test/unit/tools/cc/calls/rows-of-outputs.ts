@@ -87,6 +87,10 @@ export const OUTPUT_ROWS = commandTable(`
   a precompiled header called as an option   | clang | -c a.c -Xclang -include-pch -Xclang -load -Xclang x.so | heavy precompiled-header
   words for LLVM's ears                      | clang | -mllvm -inline-threshold=9 -mllvm --asan-stack=0 -c a.c | tree unknown-option a.o
   a limit of an LLVM pass                    | clang | -mllvm -tail-dup-pred-size=1000 -c a.c | tree unknown-option a.o
+  switches of LLVM                           | clang | -mllvm -enable-ipra -mllvm --enable-misched=false -c a.c | tree unknown-option a.o
+  an enumeration of LLVM                     | clang | -mllvm -regalloc=basic -c a.c | tree unknown-option a.o
+  a value that LLVM does not list            | clang | -mllvm -regalloc=other -c a.c | heavy unknown-option
+  a switch of LLVM that prints times         | clang | -mllvm -time-passes -c a.c | heavy unknown-option
   a limit of an LLVM pass that prints        | clang | -mllvm -opt-bisect-limit=3 -c a.c | heavy unknown-option
   a number as the name of LLVM's report      | clang | -mllvm -info-output-file=1 -c a.c | heavy unknown-option
   the default kind of code on a Mac          | clang | -dynamic -c a.c | remote a.o
