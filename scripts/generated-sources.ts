@@ -3,6 +3,7 @@ import { BUILD_VARIABLES, RESTORED_VARIABLE } from '../src/base/launcher/build-v
 import * as shared from '../src/base/launcher/launcher-constants.ts'
 import * as records from '../src/base/launcher/record-constants.ts'
 import * as limits from '../src/base/limits/limits.ts'
+import { WRAPPED_BUILD_SYSTEMS } from '../src/base/programs/build-systems.ts'
 import { ARCHITECTURES } from '../src/base/programs/compiler-name.ts'
 import { DEFAULT_TOOL } from '../src/base/programs/tool-names.ts'
 import * as messages from '../src/protocols/launcher-messages.ts'
@@ -39,9 +40,10 @@ function constants(): string {
     RESTORED_VARIABLE,
     C_COMPILER_NAMES: TOOLS[DEFAULT_TOOL].programs.names,
     OTHER_COMPILER_NAMES: others.flatMap(({ programs }) => programs.names),
-    WRAPPED_BUILD_TOOL_NAMES: others.flatMap(({ programs }) =>
-      programs.startedBy.filter((name) => !name.endsWith('*')),
-    ),
+    WRAPPED_BUILD_TOOL_NAMES: [
+      ...WRAPPED_BUILD_SYSTEMS,
+      ...others.flatMap(({ programs }) => programs.startedBy.filter((name) => !name.endsWith('*'))),
+    ],
     DRIVER_MARKERS: Object.values(FAMILIES).map(({ identity }) => identity.driverMarker),
   })
   return [

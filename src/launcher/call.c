@@ -103,13 +103,15 @@ static bool restore_preload(void) {
   return setenv("LD_PRELOAD", others == NULL ? library : text("%s:%s", others, library), 1) == 0;
 }
 
-/* CMake and cargo record what they find in PATH, so their wrappers only hide the other wrappers from them. */
+/* Build tools record what they find in PATH, so their wrappers hide the other wrappers, and preload the library instead. */
 static struct call read_wrapped(char **argv) {
   struct call call = compile_with(argv, false);
   bool is_cmake = strcmp(base_name(call.compiler), "cmake") == 0;
   if (!is_cmake && !is_wrapped_build_tool(call.compiler)) return call;
-  if (is_cmake || restore_preload()) restore_path();
-  argv[0] = call.compiler;
+  bool hides_wrappers = restore_preload() || is_cmake;
+  if (hides_wrappers) restore_path();
+  /* make prints a bare name as it is, in `$(MAKE)`. */
+  if (is_cmake || !hides_wrappers || strchr(argv[0], '/') != NULL) argv[0] = call.compiler;
   execvp(call.compiler, argv);
   fatal(errno == ENOENT ? EXIT_NOT_FOUND : EXIT_NOT_RUNNABLE, NULL, "cannot run %s: %s", call.compiler, strerror(errno));
 }

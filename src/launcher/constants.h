@@ -77,7 +77,7 @@
 #define RESTORED_VARIABLE "HG_VARIABLES_RESTORED"
 #define C_COMPILER_NAMES {"cc", "gcc", "c++", "g++", "clang", "clang++", NULL}
 #define OTHER_COMPILER_NAMES {"rustc", "clippy-driver", "nvcc", NULL}
-#define WRAPPED_BUILD_TOOL_NAMES {"cargo", "rustup", NULL}
+#define WRAPPED_BUILD_TOOL_NAMES {"make", "gmake", "ninja", "meson", "cargo", "rustup", NULL}
 #define DRIVER_MARKERS {"executing gcc version", "Clang Integrated Assembler", NULL}
 enum launcher_frame { HELLO = 1, QUERY = 2, EXITED = 3, OUTPUT = 4, FAILED = 5, BUILD = 6, GAVE_UP = 7 };
 enum agent_frame { RUN = 65, EXEC = 66, WRITE = 67, DATA = 68, COMMIT = 69, TEMPORARY = 70, PRINT = 71, EXIT = 72, KILL = 73, KEEPALIVE = 74, ANSWER = 75, COPY = 76, COMPARE = 77, SHOW = 78, FLUSH = 79 };

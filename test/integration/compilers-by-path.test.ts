@@ -66,7 +66,7 @@ test('a compiler outside PATH is caught when it starts', { skip: missing() }, as
   await build()
   assert.match(await build(), new RegExp(`: ${calls.length} compiles: ${calls.length} cached`))
   // stdbuf is no build tool: the library does not see what it starts.
-  const missed = await project.hgbuild('stdbuf', '-oL', `${sdk}/gcc`, '-c', 'one.c')
+  const missed = await project.hgbuild('env', 'stdbuf', '-oL', `${sdk}/gcc`, '-c', 'one.c')
   assert.match(missed, /this build wrote "one.o" without the mesh/)
   assert.doesNotMatch(missed, /no compiles/)
   const relative = await project.hgbuild('sh', '-c', 'sdk/gcc -no-canonical-prefixes -v')
@@ -166,6 +166,34 @@ test('build trees that were made without hgbuild compile in the mesh, and stay a
   await project.run('sh', './configure')
   assert.match(project.read('Makefile'), /\t\/\S+\/gcc -c/)
   assert.match(await project.hgbuild('make'), COMPILED)
+})
+
+test('any program may start a build', { skip: missing('cmake', 'ninja') }, async (t) => {
+  const project = new BuildFolder(t, {
+    ...ONE,
+    'runner.c': '#include <stdlib.h>\nint main(int n, char **v) { return system(v[1]) != 0; }\n',
+    'CMakeLists.txt': 'cmake_minimum_required(VERSION 3.16)\nproject(example C)\nadd_library(one one.c)\n',
+    Makefile: `all:\n\t@echo $(MAKE)\n\t${GCC} -c one.c\n`,
+    'build.ninja': `rule cc\n command = ${GCC} -c one.c -o $out\nbuild other.o: cc\n`,
+  })
+  await project.run('sh', '-ec', `${GCC} runner.c -o runner; ${GCC} -static runner.c -o static-runner`)
+  const lookUp = 'command -v gcc; command -v make'
+  assert.equal(await project.hgbuild('-q', './runner', lookUp), await project.run('./runner', lookUp))
+  assert.match(await project.hgbuild('./runner', `${GCC} -c one.c`), COMPILED)
+
+  const said = await project.hgbuild('./static-runner', 'make && ninja && cmake -B tree && cmake --build tree')
+  assert.match(said, /^make\n.*: 3 compiles: /s)
+  assert.doesNotMatch(project.read('tree/CMakeCache.txt'), /-compilers\//)
+})
+
+test('Bazel gets the PATH that it has without hgbuild', { skip: missing() }, async (t) => {
+  const PATH = `${join(HGBUILD, '..')}:/usr/bin:/bin`
+  const project = new BuildFolder(t, { bazel: '#!/bin/sh\nexec printenv PATH\n' }, { PATH })
+  await project.run('chmod', '+x', 'bazel')
+  const [path, hint = ''] = (await project.hgbuild('./bazel')).split('\n')
+  assert.equal(path, PATH)
+  assert.match(hint, /remote cache; see docs\/gateway.md/)
+  assert.equal(await project.hgbuild('-q', 'sh', '-c', './bazel'), `${PATH}\n`)
 })
 
 suite('the library that leads the tools of a build', { skip: missing() }, () => {

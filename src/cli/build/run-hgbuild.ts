@@ -18,6 +18,7 @@ import { olderNodeNotice } from '../nodes/older-node.ts'
 import type { Terminal } from '../terminal/terminal.ts'
 import { counted } from '../terminal/wording.ts'
 import { type RoutedBuild, routedBuild } from '../wrappers/build-environment.ts'
+import { isBazel } from '../wrappers/build-tools.ts'
 import { isCompilerName, isOneCompile } from '../wrappers/compiler-commands.ts'
 import type { CompilersFolder } from '../wrappers/compilers-folder.ts'
 import type { LauncherProgram } from '../wrappers/launcher-program.ts'
@@ -69,6 +70,7 @@ export async function runHgbuild(components: HgbuildComponents, init: HgbuildIni
   try {
     const call = parseHgbuild(init.argv, init.cwd)
     if (call.kind === 'run' && call.command.length > 0) {
+      if (isBazel(call.command[0] ?? '')) return await runBazel(components, init, call)
       return await runWithMesh(components, init, { ...call, typed: call.command, ...forTarget(call, init) })
     }
     if (call.kind === 'version') terminal.out(`${init.version}\n`)
@@ -84,6 +86,18 @@ interface RunCall extends TargetedCommand {
   /** The command before a cross compiler took the place of its program. */
   readonly typed: readonly string[]
   readonly variables: Readonly<Record<string, string>>
+}
+
+async function runBazel(
+  { terminal, run }: HgbuildComponents,
+  { env }: HgbuildInit,
+  { command, variables }: Pick<RunCall, 'command' | 'variables'>,
+): Promise<Ending> {
+  if ((variables.HG_QUIET ?? env.HG_QUIET) === undefined)
+    terminal.err('hybridgrid: Bazel runs without the mesh, but can use it as its remote cache; see docs/gateway.md\n')
+  const ending = await run({ words: command, env })
+  if (ending.kind === 'not-run') terminal.err(`hgbuild: ${command[0]}: ${ending.why}\n`)
+  return ending
 }
 
 async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, call: RunCall): Promise<Ending> {

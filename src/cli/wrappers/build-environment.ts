@@ -4,7 +4,7 @@ import { DEFAULT_PATH, PRELOAD_VARIABLE } from '../../base/launcher/launcher-con
 import { programName } from '../../base/programs/program-name.ts'
 import { isOtherTool } from '../../base/programs/tool-names.ts'
 import { MADE_BY_PEERS } from '../../toolchain/targets.ts'
-import { buildTools, isRunByTool } from './build-tools.ts'
+import { buildTools, isFollowable, isRunByTool } from './build-tools.ts'
 import { ccachePrefix, isOtherTree, launcherVariables, takesLauncher } from './cmake-launcher.ts'
 import { type CompilersFolder, mirrorsIn } from './compilers-folder.ts'
 import { isShellSafe } from './compilers-root.ts'
@@ -87,7 +87,7 @@ function byPreload(
   path: string,
 ): Routed | undefined {
   if (!compilers.hasPreload) return undefined
-  const wrappedPath = compilers.prepare(path)
+  const wrappedPath = compilers.prepare(path, { withPreload: true })
   const preload = compilers.preload(buildTools(path), wrappedPath, namedCompilers({ words, env }))
   const callers = CALL_COMPILERS.map((name) => findProgram(name, path)).filter((file) => file !== undefined)
   if (preload === undefined || !callers.every((file) => preload.tools.has(file))) return undefined
@@ -97,7 +97,7 @@ function byPreload(
   // With `--target`, the build calls `hgbuild` by name.
   const needsOurs = env[MADE_BY_PEERS] !== undefined || findProgram('hgbuild', path) === undefined
   const joined = (entries: readonly string[]) => entries.slice(needsOurs ? 0 : 1).join(delimiter)
-  if (!isRunByTool(program, preload.tools, { path, cwd }))
+  if (!isRunByTool(program, preload.tools, { path, cwd }) && !isFollowable(words, { path, cwd }))
     return { words, env: common, path: joined(wrappedPath.split(delimiter)), hgbuild }
   const own = env['LD_PRELOAD']
   const LD_PRELOAD = own === undefined ? preload.library : `${own}:${preload.library}`

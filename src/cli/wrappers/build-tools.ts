@@ -1,24 +1,28 @@
-import { realpathSync } from 'node:fs'
+import { realpathSync, statSync } from 'node:fs'
 import { basename, delimiter, isAbsolute, join, resolve } from 'node:path'
 import { headOf } from '../../base/files/file-head.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { namesIn } from '../../base/files/names-in.ts'
+import { WRAPPED_BUILD_SYSTEMS } from '../../base/programs/build-systems.ts'
+import { programName } from '../../base/programs/program-name.ts'
 import { TOOL_PROGRAMS } from '../../base/programs/tool-programs.ts'
 import { loaderOf, SANITIZER_RUNTIME } from '../../toolchain/program-loader.ts'
+import { isOneCompile } from './compiler-commands.ts'
 import { findProgram } from './programs-in-path.ts'
 
 const STARTERS = Object.values(TOOL_PROGRAMS).flatMap<string>(({ startedBy }) => startedBy)
 
 /** Their wrappers bring the library and the user's PATH back after a program without the library, such as a task runner. */
-export const WRAPPED_BUILD_TOOLS = STARTERS.filter((name) => !name.endsWith('*'))
+export const WRAPPED_BUILD_TOOLS = [...WRAPPED_BUILD_SYSTEMS, ...STARTERS.filter((name) => !name.endsWith('*'))]
 
 /**
  * Programs that start other programs during builds, with an optional version suffix (`python3.12`, `cmake3`). Our
- * library (preload.ts) is loaded only into these, never into compilers or a project's tests.
+ * library (preload.ts) is loaded only into these and the user's own command, never into compilers or a project's tests.
  */
 export const BUILD_TOOL_NAMES = [
   'sh|dash|bash|zsh|ksh|mksh|env|nice|ionice|nohup|setsid|taskset|time|timeout|xargs|find|flock|which',
   'make|gmake|bmake|remake|ninja|ninja-build|samu|cmake|ctest|cpack|meson|scons|perl|python|ruby|node',
+  'uv|uvx|just|vcpkg|rpmbuild|R|Rscript',
   ...STARTERS,
 ].join('|')
 const BUILD_TOOL = new RegExp(`^(?:${BUILD_TOOL_NAMES.replaceAll('*', '.*')})[\\d.]*$`)
@@ -76,10 +80,39 @@ export function isRunByTool(
 ): boolean {
   const file = program.includes('/') ? resolve(at.cwd, program) : findProgram(program, at.path)
   if (file === undefined) return false
-  const [, interpreter = ''] = /^#![ \t]*([^\s]+)/.exec(headOf(file, LINE_BYTES).toString('latin1')) ?? []
+  const [, interpreter = ''] = INTERPRETER.exec(headOf(file, LINE_BYTES).toString('latin1')) ?? []
   return [file, interpreter].some(
     (each) => tools.has(each) || (isBuildTool(basename(each)) && preloadableTools([each]).length > 0),
   )
+}
+
+/**
+ * Whether the library can follow a command that is no known build tool. Its program must start others through the C
+ * library itself: Go makes system calls instead, and Java leaves it to a helper. Those need the wrappers in PATH.
+ */
+export function isFollowable(
+  [program = '', ...args]: readonly string[],
+  at: { readonly path: string; readonly cwd: string },
+): boolean {
+  const file = program.includes('/') ? resolve(at.cwd, program) : findProgram(program, at.path)
+  if (file === undefined || isOneCompile([program, ...args])) return false
+  const [, interpreter = file] = INTERPRETER.exec(headOf(file, LINE_BYTES).toString('latin1')) ?? []
+  if (preloadableTools([interpreter]).length === 0 || (statSync(interpreter).mode & SET_ID) !== 0) return false
+  const head = headOf(interpreter, HEAD_BYTES).toString('latin1')
+  return STARTING_FUNCTION.test(head) && !head.includes(GO_NOTE)
+}
+
+const INTERPRETER = /^#![ \t]*([^\s]+)/
+/** An entry of a program's table of dynamic symbols. */
+const STARTING_FUNCTION = /\0(?:exec[lv]p?e?|posix_spawnp?|system)\0/
+/** The type and name of the ELF note with a Go program's build ID. */
+const GO_NOTE = '\x04\0\0\0Go\0\0'
+/** The loader ignores LD_PRELOAD for such programs. */
+const SET_ID = 0o6000
+
+/** Bazel compiles in a server and a sandbox of its own, and rebuilds everything if PATH changes. Mirrored in programs.c. */
+export function isBazel(program: string): boolean {
+  return /^bazel(?:isk|-real|-[\d.]+)?$/.test(programName(program))
 }
 
 /** Enough to include the names of a program's shared libraries, which linkers put near the start. */

@@ -45,6 +45,8 @@ export interface CompilersFolderInit {
 export interface PreparedPath {
   /** Whether CMake's build trees call their compilers through our `nice`: see cmake-launcher.ts. */
   readonly withNice?: boolean
+  /** Whether the build has the preload library, which the wrappers of build tools bring back. */
+  readonly withPreload?: boolean
 }
 
 /**
@@ -73,9 +75,12 @@ export class CompilersFolder {
   }
 
   /** Returns `path` with each directory of wrappers before the directory that it mirrors, and `hgbuild` first. */
-  prepare(path: string, { withNice = false }: PreparedPath = {}): string {
+  prepare(path: string, { withNice = false, withPreload = false }: PreparedPath = {}): string {
     const others = compilersRoots(this.#stateDirectory).reduce(pathWithout, path)
-    const wrapped = new Map([...compilersToWrap(others, this.#ownFile()), ...this.#buildToolsIn(others)])
+    const wrapped = new Map([
+      ...compilersToWrap(others, this.#ownFile()),
+      ...this.#buildToolsIn(others, withPreload ? WRAPPED_BUILD_TOOLS : []),
+    ])
     const nice = withNice ? findProgram('nice', others) : undefined
     const folder = this.#fill('path', wrapped, nice === undefined ? [] : [['nice', [nice]]])
     this.#install(join(folder, 'hgbuild'), [], [])
@@ -134,10 +139,10 @@ export class CompilersFolder {
     })
   }
 
-  /** CMake and cargo record what they find in PATH. Their wrappers start them with the user's own (call.c). */
-  #buildToolsIn(path: string): Wrappers {
-    const isPreloadable = (name: string) => this.hasPreload && isRunByTool(name, new Set(), { path, cwd: '/' })
-    const names = this.#hasLinks() ? ['cmake', ...WRAPPED_BUILD_TOOLS.filter(isPreloadable)] : []
+  /** Build tools record what they find in PATH. Their wrappers start them with the user's own (call.c). */
+  #buildToolsIn(path: string, preloaded: readonly string[]): Wrappers {
+    const isPreloadable = (name: string) => isRunByTool(name, new Set(), { path, cwd: '/' })
+    const names = this.#hasLinks() ? ['cmake', ...preloaded.filter(isPreloadable)] : []
     return new Map(
       names.flatMap((name) => {
         const found = findProgram(name, path)

@@ -132,6 +132,7 @@ static int start_sccache(struct start start, const char *file, const char *compi
 }
 
 static int start(const struct start *start, const char *file, char *const *env) {
+  if (is_bazel(file)) return start_as(start, file, env);
   int error = errno;
   const char *compiler = wrapper_for_sccache(file, start->argv);
   if (compiler != NULL && start_sccache(*start, file, compiler, env) == 0) return 0;

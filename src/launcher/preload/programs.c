@@ -102,6 +102,12 @@ bool is_hgbuild(const char *file) {
   return length >= strlen(LAUNCHER) && strcmp(file + length - strlen(LAUNCHER), LAUNCHER) == 0;
 }
 
+bool is_bazel(const char *file) {
+  if (file == NULL || strncmp(base_name(file), "bazel", strlen("bazel")) != 0) return false;
+  const char *rest = base_name(file) + strlen("bazel");
+  return strcmp(rest, "isk") == 0 || strcmp(rest, "-real") == 0 || rest[strspn(rest, "-0123456789.")] == '\0';
+}
+
 bool is_driver(const char *file) {
   static const char *const DRIVERS[] = {"gcc", "g++", "clang", "clang++", "gfortran", "flang", "gdc", "gccgo"};
   if (file == NULL) return false;

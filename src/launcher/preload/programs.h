@@ -34,6 +34,9 @@ bool is_driver(const char *file);
  */
 const char *wrapper_for_sccache(const char *file, char *const *argv);
 
+/* Whether this is Bazel, which rebuilds everything if PATH changes. Mirrored in src/cli/wrappers/build-tools.ts. */
+bool is_bazel(const char *file);
+
 /* Whether `file` is named like hgbuild, or like the launcher that its script runs. */
 bool is_hgbuild(const char *file);
 
