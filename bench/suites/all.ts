@@ -7,6 +7,7 @@ import { kernelSuite } from './kernel.ts'
 import { redisSuite, serialSuite } from './main-suites.ts'
 import { memory } from './memory.ts'
 import { noPeers } from './no-peers.ts'
+import { packagesSuite } from './packages.ts'
 import { REPLAYED_SUITES } from './replayed.ts'
 import { ripgrepSuite } from './rust.ts'
 import { sending } from './sending.ts'
@@ -26,6 +27,7 @@ export const OTHER_SUITES: readonly Suite[] = [
   noPeers,
   memory,
   worktree,
+  packagesSuite,
   ripgrepSuite,
   cudaSuite,
   ...REPLAYED_SUITES,

@@ -2,6 +2,7 @@ import { installAppleLinker } from './apple-linker.ts'
 import { condaForgeObstacle, installBuildTools } from './build-tools.ts'
 import { installCuda } from './cuda-toolkit.ts'
 import { debianMachinesObstacle, installDebianMachines } from './debian-machines.ts'
+import { installPipAndUv } from './front-ends.ts'
 import { installObstacle, installPackages, missingPrograms, packagesObstacle } from './install-packages.ts'
 import { installMacTools, macToolsObstacle } from './mac-tools.ts'
 import { installNewerTools } from './newer-tools.ts'
@@ -35,6 +36,7 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   curl: ['curl', BOTH],
   nft: ['nftables', ['lan']],
   meson: ['meson', BOTH],
+  '/usr/bin/python3-config': ['python3-dev', BOTH],
   gdb: ['gdb', INTEGRATION],
   lldb: ['lldb', INTEGRATION],
   scons: ['scons', ['lan']],
@@ -82,6 +84,7 @@ const TOOLS: readonly Requirement[] = [
   { name: 'Wine and compilers for other systems', levels: BOTH, install: preparePackages, obstacle: preparingObstacle },
   { name: 'the tools of the simulated Mac', levels: BOTH, install: installMacTools, obstacle: macToolsObstacle },
   { name: 'Rust', levels: INTEGRATION, install: installRust, obstacle: condaForgeObstacle },
+  { name: 'pip and uv', levels: BOTH, install: installPipAndUv, obstacle: condaForgeObstacle },
   { name: 'nvcc', levels: INTEGRATION, install: installCuda, obstacle: condaForgeObstacle },
   { name: 'MinIO', levels: INTEGRATION, install: installStorageTools, obstacle: condaForgeObstacle },
   { name: "Apple's ld64", levels: ['lan'], install: installAppleLinker, obstacle: condaForgeObstacle },
