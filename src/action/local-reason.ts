@@ -261,6 +261,7 @@ export const LOCAL_CAUSES = {
   brief: 'it was too short to send',
   guesses: 'the other machines were left to the following compiles',
   critical: 'it is one of the longest compiles',
+  idleCore: 'it was started early on an idle core',
   slots: 'the other machines offer no slots',
   refused: 'the other machines had no slot for it',
   memory: 'the other machines have too little memory',
@@ -269,6 +270,13 @@ export const LOCAL_CAUSES = {
 /** The causes that are counted apart, because the words of their reason would mislead. The codes appear in `--json`. */
 export const COUNTED_CAUSES = {
   'too-short': { cause: LOCAL_CAUSES.brief, brief: 'too short to send', counted: 'too short to send' },
+  'idle-core': {
+    cause: LOCAL_CAUSES.idleCore,
+    why: 'the build has `--all-cores`',
+    brief: 'on an idle core',
+    counted: 'with --all-cores',
+    remedy: 'No action needed.',
+  },
   'no-slots': {
     cause: LOCAL_CAUSES.slots,
     why: 'it could not be sent',

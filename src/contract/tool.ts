@@ -47,6 +47,8 @@ export interface Planned extends Plan, Described {
   readonly invocation?: CallFiles | undefined
   /** Whether the compiler's dependency file names every file that it finds, so that a guess may run on the user's files. */
   readonly listsAllInputs?: boolean
+  /** Whether it lacks at most system headers, and those that were only tested for. */
+  readonly listsIncludes?: boolean
   /** The variables with which to repeat it when a file is saved. Undefined if only its build may run it. */
   readonly rememberedEnv?: () => readonly string[] | undefined
   /** Set with `invocation`. */

@@ -73,7 +73,7 @@
 #define TIMESTAMP_GRANULE_MS 2000
 #endif
 #define ARCHITECTURES {"aarch64", "alpha", "amd64", "arc", "arm", "avr", "bpf", "csky", "hexagon", "hppa", "i386", "i486", "i586", "i686", "ia64", "loongarch", "m68k", "microblaze", "mips", "msp430", "nios2", "or1k", "powerpc", "ppc", "riscv", "s390", "s390x", "sh", "sparc", "thumb", "wasm", "x86_64", "xtensa", NULL}
-#define BUILD_VARIABLES {"HG_REMOTE", "HG_MARKED_BUILD", "HG_MESH_KEY", "HG_PEER", "HG_CACHE_REMOTE_MODE", "HG_HOME", "HG_SOCKET_DIR", "HG_BUILD", "HG_NODE_STARTED", "HG_LAUNCHER_ACTIVE", "HG_CACHE", "HG_VERIFY", "HG_FALLBACK", "HG_COMPATIBLE", "HG_DEBUG_INFO", "HG_VERBOSE", "HG_QUIET", NULL}
+#define BUILD_VARIABLES {"HG_REMOTE", "HG_MARKED_BUILD", "HG_MESH_KEY", "HG_PEER", "HG_CACHE_REMOTE_MODE", "HG_HOME", "HG_SOCKET_DIR", "HG_BUILD", "HG_NODE_STARTED", "HG_LAUNCHER_ACTIVE", "HG_CACHE", "HG_VERIFY", "HG_FALLBACK", "HG_COMPATIBLE", "HG_DEBUG_INFO", "HG_ALL_CORES", "HG_VERBOSE", "HG_QUIET", NULL}
 #define RESTORED_VARIABLE "HG_VARIABLES_RESTORED"
 #define C_COMPILER_NAMES {"cc", "gcc", "c++", "g++", "clang", "clang++", NULL}
 #define OTHER_COMPILER_NAMES {"rustc", "clippy-driver", "nvcc", NULL}

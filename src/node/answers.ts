@@ -52,7 +52,9 @@ export interface AnswersComponents {
   readonly toolchains: { unidentified(): UnidentifiedList }
   /** Undefined if ahead-of-time compilation is off. */
   readonly ahead: AheadPart | undefined
-  readonly speculator?: Pick<Speculator, 'buildBegins' | 'buildEnded' | 'compilesLeft' | 'totals'> | undefined
+  readonly speculator?:
+    | Pick<Speculator, 'buildBegins' | 'buildEnded' | 'compilesLeft' | 'leftCoresIdle' | 'totals'>
+    | undefined
   readonly tools?: Pick<ToolClient, 'buildBegins'> | undefined
   readonly neighbours: Pick<Libp2pMesh, 'unreached' | 'look'>
   /** Undefined with a mesh key. */
@@ -174,7 +176,11 @@ export function answers({
         await counted(build)
         const begun = history.build(build)
         const losses = begun === undefined ? [] : lost.during(begun)
-        return { ...buildSummary(jobs.build(build), 0), ...(losses.length > 0 && { lost: losses }) }
+        return {
+          ...buildSummary(jobs.build(build), 0),
+          ...(losses.length > 0 && { lost: losses }),
+          ...(speculator?.leftCoresIdle(build) && { leftCoresIdle: true }),
+        }
       },
     ],
     ['sees', (args) => seesAll(texts(args, 'places'))],

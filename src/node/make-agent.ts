@@ -120,9 +120,9 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     own: parts.own,
     counted: parts.countedAhead,
   })
-  const { loadInterest } = parts
+  const { loadInterest, freeCores } = parts
   const sources = startSourceRecords(basics, parts.jobs)
-  const speculator = startSpeculator(basics, { ...components, sources, executor, loadInterest }, ahead)
+  const speculator = startSpeculator(basics, { ...components, sources, executor, loadInterest, freeCores }, ahead)
   const served = {
     ...components,
     executor: speculator ?? executor,

@@ -8,6 +8,7 @@ import { ifThere } from '../base/files/if-there.ts'
 import { namesIn } from '../base/files/names-in.ts'
 import { WATCH_PAUSE_MS } from '../base/limits/ahead-limits.ts'
 import { FROM_LATER_VERSION, openTables } from '../base/state/tables-file.ts'
+import { findParent } from '../base/system/parent-processes.ts'
 import type { Executor } from '../contract/action.ts'
 import type { JobLog } from '../execution/calls/job-log.ts'
 import { cachingExecutor } from '../execution/executors/caching-executor.ts'
@@ -164,7 +165,7 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
 /** Starts looking ahead of running builds, which works on every system. Undefined if the feature is off. */
 export function startSpeculator(
   { settings, stops }: NodeBasics,
-  components: Omit<SpeculatorComponents, 'buildFiles' | 'earlierBuilds' | 'compileInPlace'> & {
+  components: Omit<SpeculatorComponents, 'buildFiles' | 'earlierBuilds' | 'compileInPlace' | 'hasMeshKey'> & {
     readonly sources: SourceRecords
   },
   ahead: AheadPart | undefined,
@@ -184,6 +185,8 @@ export function startSpeculator(
     executor,
     buildFiles,
     earlierBuilds,
+    findParent,
+    hasMeshKey: settings.meshKey !== undefined,
     compileInPlace: (job, signal) => compileInPlace(components, job, signal),
   })
   stops.add(() => speculator.stop())

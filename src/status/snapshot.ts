@@ -124,6 +124,8 @@ export const isBuildSummary = fields({
   startedEarly: added(number),
   /** The duration of the longest link with clang's full LTO. */
   serialLtoMs: added(number),
+  /** Set for a long serial build that `--all-cores` would have helped. */
+  leftCoresIdle: added(flag),
   /** Those of the compiles with the reason `peers-busy` whose cause is counted apart. */
   localCauses: added(counts),
   /** Two of those counts, under the names that 0.6.0 gave them. */

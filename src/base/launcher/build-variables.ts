@@ -15,7 +15,16 @@ export const DESTINATION_VARIABLES = {
 export const BUILD_VARIABLES: readonly string[] = [
   ...Object.values(DESTINATION_VARIABLES),
   ...['HG_HOME', 'HG_SOCKET_DIR', 'HG_BUILD', 'HG_NODE_STARTED', 'HG_LAUNCHER_ACTIVE'],
-  ...['HG_CACHE', 'HG_VERIFY', 'HG_FALLBACK', 'HG_COMPATIBLE', 'HG_DEBUG_INFO', 'HG_VERBOSE', 'HG_QUIET'],
+  ...[
+    'HG_CACHE',
+    'HG_VERIFY',
+    'HG_FALLBACK',
+    'HG_COMPATIBLE',
+    'HG_DEBUG_INFO',
+    'HG_ALL_CORES',
+    'HG_VERBOSE',
+    'HG_QUIET',
+  ],
 ]
 
 /**

@@ -21,6 +21,8 @@ export const FAILURES_MAX = 3
 export const TRIES_MAX = 3
 /** How many predictions may turn out to need no compile: at first, and for each compile that the build needs. */
 export const WASTED_SCANS = { first: 64, perCompile: 16 }
+/** How many sources that nothing lists may be guessed: at first, and for each such guess that the build has used. */
+export const NEIGHBOURS = { first: 8, perUsed: 3 }
 
 /** The size of all files of one build description. LLVM's build.ninja has about 30 MiB. */
 export const BUILD_FILE_BYTES_MAX = 64 * 1024 ** 2

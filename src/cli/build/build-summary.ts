@@ -14,6 +14,7 @@ import { lostDuringBuild } from '../lost-notices.ts'
 import { askNetworks, noticeLine, untrustedNotice } from '../network-notices.ts'
 import { shippingLines } from '../shipping-hints.ts'
 import { counted, elapsed } from '../terminal/wording.ts'
+import { allCoresLines } from './all-cores-hint.ts'
 
 /** Length of the random ID that identifies a build on its node. */
 export const BUILD_ID_BYTES = 8
@@ -106,6 +107,7 @@ export async function printSummary(
   const hints =
     counts === undefined ? shipping : [...shipping, ...(await compatibleLines(ask, build, counts, shipping))]
   for (const line of [...hints, ...(await thinLtoLines(ask, counts ?? {}, ms))]) report(line)
+  for (const line of await allCoresLines(ask, counts ?? {})) report(line)
   for (const line of counts === undefined ? [] : await checkResults(ask, build)) report(line)
   for (const line of await cachedCodeLines(ask, counts ?? {})) report(line)
   return counts

@@ -71,6 +71,12 @@ export const OPTIONS: readonly BuildOption[] = [
     help: 'Fail with exit code 111 if no other machine can compile a file, instead of compiling it locally. This is meant for tests.',
   },
   {
+    names: ['--all-cores'],
+    variable: 'HG_ALL_CORES',
+    value: 'on',
+    help: "Start the build's next compiles on [this machine's idle cores](look-ahead.md#on-one-machine). It speeds up serial builds, such as those of pip and R, and needs no other machine.",
+  },
+  {
     names: ['--strict-jobs'],
     variable: 'HG_LEND_JOBS',
     value: 'off',

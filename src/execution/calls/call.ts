@@ -65,6 +65,8 @@ export interface CallOptions {
   readonly verify: boolean
   /** Whether compatible compilers may be used. Undefined leaves that to the node's setting. */
   readonly compatible?: boolean | undefined
+  /** Whether its build's guesses may use this machine's idle cores. */
+  readonly allCores?: boolean | undefined
   /** The only peer that may compile it: `hg selftest` tries each in turn. */
   readonly peer: PeerId | undefined
   /** Whether to print where it was compiled. */
@@ -82,6 +84,7 @@ export function callOf(hello: LauncherHello, began: Moment, launcher?: LauncherC
     fallback: !isOff(env.get('HG_FALLBACK')),
     verify: parseSwitch(env.get('HG_VERIFY')) === true,
     compatible: parseSwitch(env.get('HG_COMPATIBLE')),
+    allCores: parseSwitch(env.get('HG_ALL_CORES')),
     peer: (env.get('HG_PEER') || undefined) as PeerId | undefined,
     announces: hello.announcesPlace && env.get('HG_QUIET') === undefined,
   }

@@ -2,6 +2,8 @@ import { FAILURES_MAX, WASTED_SCANS } from '../../base/limits/speculation-limits
 
 /** A build that is mostly cached is looked ahead from this miss on. */
 const MISSES_AMONG_HITS = 4
+/** A smaller or quicker build would gain too little from more cores. */
+const LONG_BUILD = { compiles: 8, localMs: 10_000 }
 
 /** What a build and its guesses have done so far, and whether further guesses are worth their cost. */
 export class BuildCounts {
@@ -16,6 +18,10 @@ export class BuildCounts {
   failures = 0
   /** The predictions that needed no compile. */
   wastedScans = 0
+  /** The time of its calls that compiled on this machine. */
+  localMs = 0
+  /** The misses that `--all-cores` would have let run on an idle core. */
+  fitForIdleCores = 0
 
   noteCall(): void {
     this.running += 1
@@ -31,6 +37,12 @@ export class BuildCounts {
   /** Whether to begin looking ahead. One edited source is usually the whole build, and so are a few misses among hits. */
   expectsMoreMisses({ isNewReason }: { readonly isNewReason: boolean }): boolean {
     return this.hits > this.compiles ? this.compiles >= MISSES_AMONG_HITS : isNewReason || this.compiles > 1
+  }
+
+  /** Whether it has compiled one file at a time for long, with no help from guesses. */
+  get isLongAndSerial(): boolean {
+    const isLong = this.fitForIdleCores >= LONG_BUILD.compiles && this.localMs >= LONG_BUILD.localMs
+    return isLong && this.mostRunning === 1 && this.guessed === 0
   }
 
   /** Whether few enough guesses have come to nothing. */

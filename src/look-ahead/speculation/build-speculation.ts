@@ -1,6 +1,5 @@
 import { dirname } from 'node:path'
 import { pause } from '../../base/async/repeat.ts'
-import type { RunningTasks } from '../../base/async/running-tasks.ts'
 import { memoize } from '../../base/collections/memoize.ts'
 import { messageOf } from '../../base/errors.ts'
 import { PREDICTIONS_MAX, SILENT_MS, UNLEARNED_MAX } from '../../base/limits/speculation-limits.ts'
@@ -8,42 +7,39 @@ import { inFolder } from '../../base/paths/file-name.ts'
 import type { Job, Outcome } from '../../contract/action.ts'
 import type { CallFiles, Planned } from '../../contract/tool.ts'
 import type { LauncherConnection } from '../../execution/calls/launcher-connection.ts'
-import type { ExecutorComponents } from '../../execution/executors/components.ts'
 import { placementOf } from '../../execution/executors/retrying-executor.ts'
-import type { LoadInterest } from '../../scheduler/peers/load-interest.ts'
 import { besideGuesses } from '../../scheduler/placing/beside-guesses.ts'
 import type { Demand } from '../../scheduler/placing/demand.ts'
 import type { Dispatcher, DispatchJob } from '../../scheduler/placing/dispatcher.ts'
 import { BATCH_MAX, Batch, isBatchDue } from './batch.ts'
 import { BuildCounts } from './build-counts.ts'
-import { asGuess, type Candidate, candidateOf, helloOf, type Seen } from './candidate.ts'
+import { asGuess, type Candidate, candidateOf, type Seen } from './candidate.ts'
 import { Candidates } from './candidates.ts'
-import { planGuess } from './early-compile.ts'
 import { Forecast, type Prediction } from './forecast.ts'
-import { Guess, type GuessComponents, type GuessEnd, type StoredGuess } from './guess.ts'
+import type { Guess, StoredGuess } from './guess.ts'
+import { GuessRunner, type GuessRunnerComponents } from './guess-runner.ts'
 import { Guesses } from './guesses.ts'
 import { inSlices } from './in-slices.ts'
 import type { ListingsComponents, ObservedCommand } from './listings.ts'
-import { canGuessLocally, deservesLocalCore, LOCAL_GUESS_MIN_MS } from './local-guess.ts'
+import { canUseIdleCore } from './local-guess.ts'
 import type { LookAheadFinding } from './look-ahead-finding.ts'
-import { criticalGuess, nextGuess, totalCost, UNCERTAINTY } from './next-guess.ts'
+import { criticalGuess, inBuildOrder, nextGuess, totalCost } from './next-guess.ts'
 import { Outdated } from './outdated.ts'
 import { Pace } from './pace.ts'
 import { guessesBeside, Reserve } from './reserve.ts'
 import { Waker } from './waker.ts'
 
-export type BuildSpeculationComponents = GuessComponents &
-  ExecutorComponents &
+export type BuildSpeculationComponents = GuessRunnerComponents &
   ListingsComponents & {
     readonly dispatcher: Pick<Dispatcher, 'demandFor' | 'waiting' | 'subscribe'>
-    readonly loadInterest: Pick<LoadInterest, 'during'>
-    readonly tasks: RunningTasks
-    /** This machine's cores. */
-    readonly cores: number
+    /** Without one, any machine may be a peer, so none gets a source merely because it lies beside another. */
+    readonly hasMeshKey: boolean
   }
 
 /** A call that has begun, with the guess for its output. `end` must follow. */
 interface OpenCall {
+  /** Its output. */
+  readonly id: string
   readonly guess: Guess | undefined
   readonly stored: StoredGuess | undefined
   readonly end: (outcome: Outcome | undefined) => void
@@ -61,7 +57,6 @@ export class BuildSpeculation {
   readonly #stopping = new AbortController()
   readonly #unlearned: Seen[] = []
   readonly #candidates: Candidates
-  readonly #began: number
   #mustPredict = false
   readonly #counts = new BuildCounts()
   /** When a call last began or ended. */
@@ -71,16 +66,14 @@ export class BuildSpeculation {
   #estimatedAt = Number.NEGATIVE_INFINITY
   /** The cost of the candidates, and what the peers that could take them offer. */
   #backlog = { ms: 0, slots: 0, throughput: 0 }
-  /** The guesses that have not started yet, and those that may run locally. */
-  readonly #waiting = new Map<Guess, Candidate>()
-  readonly #local = new Set<Guess>()
+  readonly #runner: GuessRunner
   /** The latest batch, if guesses are prepared in batches. */
   #batch: Batch | undefined
   #arrivals: LauncherConnection['arrivals']
   #hasFailed = false
   /** Whether the build's own calls and its guesses fill the mesh. The end of one call then makes no room. */
   #isSaturated = false
-  /** Undefined as long as no peer could have helped. */
+  /** Undefined as long as no peer or idle core could have helped. */
   finding: LookAheadFinding | undefined
   readonly #waker: Waker
   #loop: Promise<void> | undefined
@@ -89,10 +82,17 @@ export class BuildSpeculation {
     this.#components = components
     this.#forecast = new Forecast(components, command)
     this.#outdated = new Outdated({ files: components.treeFiles })
-    this.#began = components.clock.now()
     this.#waker = new Waker(components.clock, TICK_MS, this.#stopping.signal)
     this.guesses = new Guesses(components)
     this.#candidates = new Candidates(this.guesses)
+    this.#runner = new GuessRunner(components, {
+      guesses: this.guesses,
+      candidates: this.#candidates,
+      counts: this.#counts,
+      outdated: this.#outdated,
+      stopping: this.#stopping.signal,
+      wake: () => this.wake(),
+    })
   }
 
   /** Records the beginning of a call. */
@@ -108,17 +108,18 @@ export class BuildSpeculation {
     const [guess, stored] = [this.guesses.take(id), this.guesses.takeStored(id)]
     const isReady = stored !== undefined || guess?.hasEnded === true
     const done = isReady ? this.#pace.collects() : this.#pace.waits(this.#calledAt)
+    const begun = this.#calledAt
     const end = (outcome: Outcome | undefined) => {
-      this.#ended(outcome)
+      this.#ended(outcome, begun)
       done(this.#calledAt)
     }
-    return { guess, stored, end }
+    return { id, guess, stored, end }
   }
 
   /** The build has to compile this, so it will probably have to compile others. */
   missed(job: Job & Pick<Planned, 'series'>, { source, output }: CallFiles): void {
     if (this.#stopping.signal.aborted) return
-    const { hello, env } = job.call
+    const { hello, env, options, launcher } = job.call
     const { cwd, tool, args, stderrIsTerminal } = hello
     const files = { source: inFolder(cwd, source), output: inFolder(cwd, output) }
     const asked = { at: job.call.began.wallTime, inputs: job.action.identity?.description.tree.files ?? [] }
@@ -127,24 +128,28 @@ export class BuildSpeculation {
     this.#counts.noteMiss()
     // A build's first calls have no compatible compilers while those are being probed.
     const context = [stderrIsTerminal, job.action.alternatives?.length]
-    this.#unlearned.push({ job, cwd, env, source, output, series: job.series, context, asked, words: [tool, ...args] })
+    const listsNeighbours = options.allCores || this.#components.hasMeshKey
+    const clues = { series: job.series, pid: launcher?.pid, listsNeighbours }
+    if (!options.allCores && canUseIdleCore(this.#components, job)) this.#counts.fitForIdleCores += 1
+    this.#unlearned.push({ job, cwd, env, source, output, context, asked, words: [tool, ...args], ...clues })
     if (this.#unlearned.length > UNLEARNED_MAX) this.#unlearned.shift()
     if (this.#counts.expectsMoreMisses({ isNewReason })) this.#loop ??= this.#components.tasks.track(this.#run())
     this.wake()
   }
 
   /** After a compile error, no guess starts unless the build goes on, as it does with `-k`. */
-  #ended(outcome: Outcome | undefined): void {
+  #ended(outcome: Outcome | undefined, begun: number): void {
     this.#counts.running -= 1
     this.#calledAt = this.#components.clock.now()
     if (outcome?.kind !== 'finished') return
     if (outcome.place.at === 'cache') this.#counts.hits += 1
+    if (outcome.place.at === 'local') this.#counts.localMs += this.#calledAt - begun
     if (outcome.exitCode) this.#hasFailed = true
   }
 
   /** What the queue is told of a call that competes with these guesses. */
   beside(call: DispatchJob): DispatchJob {
-    const runsLocally = () => [...this.#local].some(({ localRun }) => localRun !== undefined)
+    const runsLocally = () => [...this.#runner.local].some(({ localRun }) => localRun !== undefined)
     return besideGuesses(this.#components, call, {
       ...this.#backlog,
       arePredicted: this.#candidates.predicted.size > 0,
@@ -158,6 +163,11 @@ export class BuildSpeculation {
     return left === undefined ? undefined : left + this.#counts.running
   }
 
+  /** Whether `--all-cores` would have been worth it. */
+  get leftCoresIdle(): boolean {
+    return this.#components.cores > 1 && this.#counts.isLongAndSerial
+  }
+
   /** A peer may have room now. */
   wake(): void {
     this.#waker.wake()
@@ -166,7 +176,7 @@ export class BuildSpeculation {
   /** Cancels all guesses that no launcher has taken over. Safe to repeat. */
   stop(): void {
     this.#stopping.abort(STOPPED)
-    this.finding = this.#forecast.obstacles.main ?? this.finding
+    this.finding = this.#forecast.obstacles.main ?? (this.#counts.guessed > 0 ? 'not-used' : this.finding)
     this.#backlog.ms = 0
     this.guesses.dropAll()
     this.wake()
@@ -204,21 +214,24 @@ export class BuildSpeculation {
 
   /** Does the next useful thing. Resolves to false if there is none. */
   async #step(): Promise<boolean> {
-    const pending = this.#candidates.open.size + this.#waiting.size + this.#unlearned.length
+    const pending = this.#candidates.open.size + this.#runner.waiting.size + this.#unlearned.length
     if (pending === 0 && !this.#mustPredict && !this.#candidates.hasMore) {
       this.#backlog.ms = 0
-      return this.#checkOne()
+      return this.#runner.checkOne()
     }
     const examples = [...this.#candidates.examples, ...this.#unlearned.slice(-1)]
     const calls = new Map(examples.map((seen) => [seen, placementOf(this.#components, seen.job)]))
     const demand = this.#components.dispatcher.demandFor([...calls.values()].map((call) => asGuess(call)))
-    // Build files are only read for a peer that could use them.
-    if (demand.peers.length > 0) {
+    const [hasPeers, usesAllCores] = [demand.peers.length > 0, examples.some(({ job }) => job.call.options.allCores)]
+    // Build files are only read if a guess could run somewhere.
+    if (hasPeers || usesAllCores) {
       this.finding ??= 'not-listed'
-      if ((await this.#updateForecast()) || (await this.#guessOne(demand, calls))) return true
+      if (await this.#updateForecast()) return true
+      if (usesAllCores && (await this.#guessOnIdleCore(demand))) return true
+      if (hasPeers && (await this.#guessOne(demand, calls))) return true
     }
-    if (this.#waiting.size === 0) this.#backlog.ms = 0
-    return this.#checkOne()
+    if (this.#runner.waiting.size === 0) this.#backlog.ms = 0
+    return this.#runner.checkOne()
   }
 
   /** Learns from the build's latest calls. Resolves to whether the candidates were renewed. */
@@ -233,21 +246,21 @@ export class BuildSpeculation {
 
   /** Resolves to whether a guess was started. */
   async #guessOne(demand: Demand, examples: ReadonlyMap<Seen, DispatchJob>): Promise<boolean> {
-    const { clock, costs, cores, dispatcher, treeFiles } = this.#components
+    const { clock, costs, cores, dispatcher, treeFiles, hasMeshKey } = this.#components
     const { peers, slots, free, throughput, speed } = demand
     const prefersBatches = [...examples.keys()].some(({ job }) => peers.every((id) => job.remote?.prefersBatches?.(id)))
     const { isHopeful, compiles, running, mostRunning, guessed } = this.#counts
     // Calls are prepared one by one, so batches have to stay ahead of those that wait for peers.
-    const needs = { slots, free, extra: prefersBatches ? mostRunning : 0, waiting: this.#waiting.size }
-    const queuedMs = prefersBatches ? totalCost([...this.#waiting.values()]) / throughput : 0
+    const needs = { slots, free, extra: prefersBatches ? mostRunning : 0, waiting: this.#runner.waiting.size }
+    const queuedMs = prefersBatches ? totalCost([...this.#runner.waiting.values()]) / throughput : 0
     const isDue = prefersBatches && isBatchDue({ guessed, waiting: needs.waiting, queuedMs })
     const room = this.#batch?.isOpen || isDue ? Number.POSITIVE_INFINITY : this.#reserve.room(needs)
     // A build that is far behind its guesses earns them one by one, and can wait until they make a batch.
     const wanted = this.#batch?.isOpen === false ? Math.min(BATCH_MAX, compiles) : 1
-    if (!isHopeful || this.#waiting.size >= room || !this.guesses.mayAdd('goals', { slots, compiles }, wanted))
+    if (!isHopeful || this.#runner.waiting.size >= room || !this.guesses.mayAdd('goals', { slots, compiles }, wanted))
       return false
 
-    const all = [...this.#candidates.open.values()]
+    const all = [...this.#candidates.open.values()].filter(({ basis }) => hasMeshKey || basis !== 'neighbours')
     if (clock.now() - this.#estimatedAt >= TICK_MS) {
       this.#estimatedAt = clock.now()
       for (const candidate of all) candidate.costMs = costs.estimate(candidate.size)
@@ -262,7 +275,7 @@ export class BuildSpeculation {
       const isAllowed = call !== undefined && this.guesses.mayAdd(basis, { slots, compiles })
       return isAllowed && exists(targetFolder) && demand.accepts(asGuess(call, costMs))
     }
-    const mayRunHere = (each: Candidate) => exists(dirname(each.id)) && this.#mayRunLocally(each)
+    const mayRunHere = (each: Candidate) => exists(dirname(each.id)) && this.#runner.mayRunLocally(each)
     const leftMs = workMs / (throughput + localJobs)
     const critical = criticalGuess(all, leftMs, (each) => accepts(each) || mayRunHere(each))
     // Calls that are not planned yet will fill the queue too, and may be the very ones that would be guessed.
@@ -283,25 +296,38 @@ export class BuildSpeculation {
         queuedMs,
         passingMs: (count) => Math.min(count * this.#candidates.callsPerCompile, this.guesses.size) * collectMs,
         jobs: localJobs + Math.min(Math.max(0, sentCalls), slots),
-        hasIdleSlot: free > this.#waiting.size,
+        hasIdleSlot: free > this.#runner.waiting.size,
         speed,
         accepts,
       })
     if (next === undefined) return false
     if (!prefersBatches) this.#batch?.close()
     if (!this.#batch?.isOpen) {
-      const init = { guessed, slots: demand.announcedThroughput, isUrgent: free > 0 && this.#local.size > 0 }
+      const init = { guessed, slots: demand.announcedThroughput, isUrgent: free > 0 && this.#runner.local.size > 0 }
       this.#batch = prefersBatches ? new Batch(clock, init) : undefined
     }
-    await this.#start(next, { isCritical: critical !== undefined })
+    await this.#runner.queue(next, {
+      isCritical: critical !== undefined,
+      backlogMs: () => this.#backlog.ms,
+      batch: this.#batch,
+    })
     return true
   }
 
-  /** A serial build gets no local guess, because its user wants one compiler at a time here. */
-  #mayRunLocally(candidate: Candidate): boolean {
-    const { clock, cores } = this.#components
-    const own = Math.min(this.#counts.mostRunning, cores)
-    return own > 1 && this.#local.size < own && deservesLocalCore(candidate, clock.now() - this.#began)
+  /** Takes the build's very next compiles, so that it waits for these instead of starting one more. Resolves to whether one was started. */
+  async #guessOnIdleCore({ throughput }: Demand): Promise<boolean> {
+    const { cores, treeFiles } = this.#components
+    const { isHopeful, compiles } = this.#counts
+    if (!isHopeful || this.#runner.idleCores.free < 1) return false
+    const all = this.#runner.idleCores.fitting([...this.#candidates.open.values()])
+    const exists = memoize((directory: string) => treeFiles.stat(directory) !== undefined, PREDICTIONS_MAX)
+    const accepts = ({ id, basis }: Candidate) =>
+      this.guesses.mayAdd(basis, { slots: cores, compiles }) && exists(dirname(id))
+    const next =
+      criticalGuess(all, totalCost(all) / (cores + throughput), accepts) ??
+      inBuildOrder(all, this.#forecast.position).find(accepts)
+    if (next !== undefined) await this.#runner.runOnIdleCore(next)
+    return next !== undefined
   }
 
   async #predict(): Promise<void> {
@@ -319,77 +345,7 @@ export class BuildSpeculation {
     }
     const all = await inSlices(this.#components.clock, this.#forecast.predictions(candidateFor), this.#stopping.signal)
     this.#candidates.replace(all)
-    if (this.#candidates.open.size > 0 && this.finding !== 'not-used') this.finding = 'no-room'
-  }
-
-  /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
-  async #start(candidate: Candidate, { isCritical }: { readonly isCritical: boolean }): Promise<void> {
-    const { loadInterest, tasks } = this.#components
-    const { id, isMaybe, costMs } = candidate
-    this.#candidates.open.delete(id)
-    const guess = new Guess(this.#components, helloOf(candidate))
-    this.guesses.add(id, guess)
-    const job = await guess.planned
-    const isUpToDate = isMaybe && !this.#outdated.isOlder(id, job?.action.identity?.description.tree.files ?? [])
-    if (job === undefined || isUpToDate || this.#stopping.signal.aborted) {
-      guess.cancel()
-      this.#counts.wastedScans += 1
-      if (isUpToDate) this.#candidates.asked.add(id)
-      return isUpToDate ? this.guesses.drop(id, guess) : this.guesses.failed(id, guess)
-    }
-    if (isCritical && this.#mayRunLocally(candidate) && canGuessLocally(job)) this.#local.add(guess)
-    this.#waiting.set(guess, candidate)
-    void guess.started.then(() => {
-      this.#waiting.delete(guess)
-      if (guess.localRun === undefined) this.#local.delete(guess)
-      this.wake()
-    })
-    const terms = {
-      isCritical,
-      keepsSlot: isCritical && candidate.basis === 'goals',
-      backlogMs: () => this.#backlog.ms / (isCritical ? UNCERTAINTY : 1),
-      localRoom: () => (this.#local.has(guess) ? Number.POSITIVE_INFINITY : 0),
-      giveWay: () => this.#redo(id, guess),
-    }
-    this.#counts.guessed += 1
-    this.finding = 'not-used'
-    const arrive = isCritical && costMs >= LOCAL_GUESS_MIN_MS ? undefined : this.#batch?.add(costMs)
-    const running = loadInterest.during(() => guess.run(job, terms, arrive))
-    void tasks.track(running.then((end) => this.#onEnd(candidate, guess, end)))
-  }
-
-  async #onEnd(candidate: Candidate, guess: Guess, end: GuessEnd): Promise<void> {
-    const { id } = candidate
-    this.#local.delete(guess)
-    if (end === 'cached') this.#counts.wastedScans += 1
-    if (end === 'ready' || end === 'cached') {
-      this.#counts.failures = 0
-      await this.guesses.ready(id, guess)
-    } else if (end === 'failed') {
-      this.#counts.failures += 1
-      this.guesses.failed(id, guess)
-    } else {
-      candidate.tries += 1
-      this.#redo(id, guess)
-    }
-    this.wake()
-  }
-
-  /** Makes a guess's output a candidate again. */
-  #redo(id: string, guess: Guess): void {
-    this.guesses.drop(id, guess)
-    this.#candidates.reopen(id)
-  }
-
-  /** Redoes a guess whose inputs have changed, as they do when the build generates a header. False if none is due. */
-  async #checkOne(): Promise<boolean> {
-    const [id, guess] = this.guesses.nextToCheck() ?? []
-    if (id === undefined || guess === undefined) return false
-    const present = await planGuess(this.#components, guess.hello, { cancelled: this.#stopping.signal })
-    if (present?.action.identity?.key === (await guess.planned)?.action.identity?.key) return true
-    this.#counts.failures = 0
-    this.#redo(id, guess)
-    return true
+    if (this.#candidates.open.size > 0) this.finding = 'no-room'
   }
 }
 

@@ -22,7 +22,7 @@ export interface EarlierBuilds {
   projectOf(folder: string): string
 }
 
-/** The compiles of the earlier build that made the same call, in this directory or in another worktree. */
+/** The compiles of the earlier build that made the same call, apart from directories that have moved. */
 export function* earlierCompiles(
   builds: EarlierBuilds,
   call: CompileCommandLine & { readonly cwd: string },
@@ -31,10 +31,7 @@ export function* earlierCompiles(
   const named = builds.named(baseName(call.output))
   for (const earlier of named.toSorted((a, b) => Number(b.cwd === call.cwd) - Number(a.cwd === call.cwd))) {
     const pairs = [differingParts(earlier.cwd, call.cwd), differingParts(resolve(earlier.source), source)]
-    const moved = (text: string) => {
-      const [from = '', to = ''] = pairs.find(([root]) => root !== '' && text.includes(root)) ?? []
-      return from === '' ? text : text.replaceAll(from, () => to)
-    }
+    const moved = mover([...pairs, ...movedArguments(earlier.words, call.words, mover(pairs))])
     const isElsewhere = earlier.cwd !== call.cwd
     // Unrelated projects have files of the same name, too, but not the same options.
     if (isElsewhere && earlier.words.slice(1).map(moved).join('\0') !== call.words.slice(1).join('\0')) continue
@@ -49,8 +46,35 @@ export function* earlierCompiles(
   return []
 }
 
+type Move = readonly [from: string, to: string]
+
+/** Replaces the longest of the directories that a text has. */
+function mover(moves: readonly Move[]): (text: string) => string {
+  const longestFirst = moves.filter(([from]) => from !== '').sort(([a], [b]) => b.length - a.length)
+  return (text) => {
+    const [from, to = ''] = longestFirst.find(([root]) => text.includes(root)) ?? []
+    return from === undefined ? text : text.replaceAll(from, () => to)
+  }
+}
+
+/** The further moves in arguments that differ only in an absolute path, such as that of a temporary environment. */
+function movedArguments(
+  earlier: readonly string[],
+  words: readonly string[],
+  moved: (text: string) => string,
+): readonly Move[] {
+  if (earlier.length !== words.length) return []
+  return earlier.flatMap((old, at) => {
+    const [before, after] = [old, words[at] ?? ''].map((word) => WITH_ABSOLUTE_PATH.exec(word))
+    if (at === 0 || !before || !after || before[1] !== after[1] || moved(old) === words[at]) return []
+    return [differingParts(before[2] ?? '', after[2] ?? '')]
+  })
+}
+
+const WITH_ABSOLUTE_PATH = /^(|-[A-Z]|-i[a-z]+|-[^/]*[=,"])(\/.*)$/s
+
 /** Two paths without the components that both end with. Empty if they are equal. */
-function differingParts(one: string, other: string): readonly [string, string] {
+function differingParts(one: string, other: string): Move {
   const [a, b] = [one.split('/'), other.split('/')]
   while (a.length > 0 && a.at(-1) === b.at(-1)) for (const parts of [a, b]) parts.pop()
   return [a.join('/'), b.join('/')]

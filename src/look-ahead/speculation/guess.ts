@@ -254,7 +254,7 @@ export class Guess {
   }
 
   /** Runs the planned job on this machine. Resolves to whether it has a result, and never rejects. */
-  async runLocally(job: GuessedJob): Promise<boolean> {
+  async runLocally(job: GuessedJob, place: JobPlace = GUESSED_LOCALLY): Promise<boolean> {
     const { clock, totals, compileInPlace } = this.#components
     const compile: typeof compileInPlace = (...args) => {
       totals.started += 1
@@ -264,11 +264,11 @@ export class Guess {
     }
     this.#attempt.resolve(undefined)
     const running = guessLocally({ ...this.#components, compileInPlace: compile }, job, this.#cancelled.signal)
-    this.localRun = running.catch(() => undefined) // The build compiles it then.
+    this.localRun = running.then((made) => made && { ...made, place }).catch(() => undefined) // The build compiles it then.
     const produced = await this.localRun
     this.#unlist?.()
     this.#endedAt = clock.now()
-    this.#answered = produced && { produced, place: GUESSED_LOCALLY }
+    this.#answered = produced && { produced, place }
     job.call.times.localMs = this.spentMs
     return produced !== undefined
   }

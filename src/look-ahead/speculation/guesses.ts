@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { GUESSES_MAX, GUESSES_MAX_BYTES, READY_GUESSES_MAX } from '../../base/limits/speculation-limits.ts'
+import { GUESSES_MAX, GUESSES_MAX_BYTES, NEIGHBOURS, READY_GUESSES_MAX } from '../../base/limits/speculation-limits.ts'
 import type { Logger } from '../../base/log.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
 import type { Guess, GuessTotals, StoredGuess } from './guess.ts'
@@ -28,6 +28,8 @@ export class Guesses {
   readonly #held = new Map<string, Held>()
   readonly #stored = new Map<string, StoredGuess>()
   #wrong = 0
+  /** The outputs that were ever guessed as neighbours, and how many of those guesses the build has used. */
+  readonly #neighbours = { guessed: new Set<string>(), used: 0 }
   /** The number and the size of the results in memory. */
   #ready = 0
   #bytes = 0
@@ -59,12 +61,15 @@ export class Guesses {
     { slots, compiles }: { readonly slots: number; readonly compiles: number },
     count = 1,
   ): boolean {
+    const { guessed, used } = this.#neighbours
+    if (basis === 'neighbours' && guessed.size >= NEIGHBOURS.first + NEIGHBOURS.perUsed * used) return false
     const hasRoom = this.#held.size < slots + GUESSES_MAX && this.#bytes < GUESSES_MAX_BYTES
     const earned = compiles - this.#wrong + (basis === 'goals' ? slots : 1)
     return hasRoom && this.size + count <= ALLOWANCE * earned
   }
 
-  add(id: string, guess: Guess): void {
+  add(id: string, guess: Guess, basis: Listing['basis']): void {
+    if (basis === 'neighbours') this.#neighbours.guessed.add(id)
     this.#held.set(id, { guess, bytes: 0 })
   }
 
@@ -146,6 +151,11 @@ export class Guesses {
     if (spentMs > 0) log.debug('a guess was not used', { spentMs, args: guess.hello.args.join(' ') })
     totals.unusedMs += spentMs
     guess.cancel()
+  }
+
+  /** The build got an output from its guess. */
+  wasUsed(id: string): void {
+    if (this.#neighbours.guessed.has(id)) this.#neighbours.used += 1
   }
 
   /** The build compiled an output with other options than its guess had. That lowers its allowance for good. */

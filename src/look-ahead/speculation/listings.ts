@@ -1,7 +1,9 @@
 import { dirname, resolve } from 'node:path'
 import { slashed } from '../../base/paths/file-name.ts'
 import { programName } from '../../base/programs/program-name.ts'
+import type { findParent } from '../../base/system/parent-processes.ts'
 import type { Series } from '../../contract/tool.ts'
+import { environmentOf } from '../../execution/calls/call.ts'
 import { withAncestors } from '../../execution/privacy/marker.ts'
 import {
   type BuildFileAccess,
@@ -16,6 +18,7 @@ import { isMake, makeRunOf } from './build-files/make-run.ts'
 import { MakeSyntax } from './build-files/make-syntax.ts'
 import { NinjaCompiles } from './build-files/ninja-compiles.ts'
 import { type EarlierBuilds, earlierCompiles } from './earlier-compiles.ts'
+import { Neighbours } from './neighbours.ts'
 import type { AskedCompile } from './obstacles.ts'
 
 /** The command that the user gave `hgbuild`. */
@@ -31,6 +34,10 @@ export interface SeenCall extends AskedCompile {
   readonly cwd: string
   readonly env: ReadonlyMap<string, string>
   readonly series?: Series | undefined
+  /** Its launcher's process. */
+  readonly pid?: number | undefined
+  /** Whether guesses at the sources beside its own have anywhere to run. */
+  readonly listsNeighbours?: boolean
   /** What else its guesses take from it. A call in another context is a better example for those that follow. */
   readonly context?: unknown
 }
@@ -39,14 +46,16 @@ export interface Listing {
   readonly compiles: readonly ListedCompile[]
   /**
    * `goals`: the build's goals need them. `known`: they belong to the project, but this build may leave them out.
+   * `neighbours`: their sources only lie beside one of the build's.
    */
-  readonly basis: 'goals' | 'known'
+  readonly basis: 'goals' | 'known' | 'neighbours'
 }
 
 export interface ListingsComponents {
   readonly buildFiles: BuildFileAccess
   /** Undefined where no past compiles are stored. */
   readonly earlierBuilds?: EarlierBuilds | undefined
+  readonly findParent?: typeof findParent
 }
 
 /** A compilation database is looked for in this many directories, from the call's upwards. */
@@ -61,10 +70,11 @@ export class Listings {
   readonly #reader: BuildFileReader
   /** What has been read, by kind and directory. */
   readonly #read = new Map<string, readonly ListedCompile[]>()
+  readonly #neighbours: Neighbours
   readonly #syntax = new MakeSyntax()
   /** What the user's command needs, once that has been looked at. */
   #ofCommand: MakeListing | readonly ListedCompile[] | undefined
-  /** The makes that something else has started, by directory. */
+  /** The makes that something else has started, by directory and by their arguments if those are known. */
   readonly #makes = new Map<string, MakeListing>()
   /** The number of calls of each series, by directory and command. */
   readonly #unlisted = new Map<string, number>()
@@ -72,6 +82,7 @@ export class Listings {
   constructor(components: ListingsComponents, command: ObservedCommand) {
     this.#components = components
     this.#command = command
+    this.#neighbours = new Neighbours(components.buildFiles, command)
     this.#reader = new BuildFileReader(components.buildFiles)
   }
 
@@ -121,6 +132,8 @@ export class Listings {
     const { isIt } = sought
     const { cwd, env, series } = call
     if (series !== undefined) return this.#ofSeries(call, series)
+    const ofParent = env.has('MAKELEVEL') ? yield* this.#ofParentMake(call, sought) : []
+    if (ofParent.some(isIt)) return { compiles: ofParent, basis: 'goals' }
     // The goals are not known, so only the program or library that needs the call's output is certain.
     const ofMake = env.has('MAKELEVEL') ? yield* this.#allOfMake(call, sought) : []
     for (const all of [ofMake, yield* this.#once(`ninja ${cwd}`, () => this.#allOfNinja(cwd))]) {
@@ -139,7 +152,33 @@ export class Listings {
     const { earlierBuilds } = this.#components
     const id = `recipes ${cwd} ${dirname(call.source)}`
     const compiles = earlierBuilds ? yield* this.#once(id, () => earlierCompiles(earlierBuilds, call)) : []
-    return compiles.some(isIt) ? { compiles, basis: 'known' } : undefined
+    if (compiles.some(isIt)) return { compiles, basis: 'known' }
+    // Where build files list compiles, they leave the other sources out on purpose.
+    const ofCommand = this.#ofCommand instanceof MakeListing ? this.#ofCommand.compiles : this.#ofCommand
+    if (!call.listsNeighbours || [ofCommand, ofParent, ofMake].some((listed) => listed?.length)) return undefined
+    const neighbours = yield* this.#neighbours.around(call)
+    return neighbours.length > 0 ? { compiles: neighbours, basis: 'neighbours' } : undefined
+  }
+
+  /** What the make that has started a call needs, by its real arguments. */
+  *#ofParentMake({ pid, env: seenEnv }: SeenCall, sought: SoughtCall): Steps<readonly ListedCompile[]> {
+    const parent = pid === undefined ? undefined : this.#components.findParent?.(pid, isMake)
+    if (parent === undefined) return []
+    const { words, cwd } = parent
+    const env = environmentOf({ hello: parent })
+    // A make may also have started `hgbuild` itself, and the user's own make has been read.
+    if (env.get('HG_BUILD') !== seenEnv.get('HG_BUILD')) return []
+    if (isMake(this.#command.words[0] ?? '') && !env.has('MAKELEVEL')) return []
+    refusePrivate([...words, env.get('MAKEFLAGS')].join(' '))
+    const run = makeRunOf(words.slice(1), { cwd, overrides: overridesIn(env), flags: [] })
+    if (run === undefined) return []
+    const id = JSON.stringify([cwd, words])
+    // It has already changed to the directory of its `-C`.
+    const init = { run: { ...run, cwd }, env: new Map([['MAKELEVEL', '0'], ...env]), targets: 'goals' } as const
+    const make = this.#makes.get(id) ?? this.#make(seenEnv, init)
+    this.#makes.set(id, make)
+    yield* make.follow(sought)
+    return make.compiles
   }
 
   *#once(id: string, read: () => Steps<readonly ListedCompile[]>): Steps<readonly ListedCompile[]> {
@@ -153,10 +192,7 @@ export class Listings {
   }
 
   *#allOfMake({ cwd, env }: SeenCall, sought: SoughtCall): Steps<readonly ListedCompile[]> {
-    // make passes its `NAME=value` arguments on after `--`, with a backslash before each blank.
-    const [, variables = ''] = /(?:^| )-- (.*)$/s.exec(env.get('MAKEFLAGS') ?? '') ?? []
-    const overrides = (variables.match(/(?:\\.|\S)+/gs) ?? []).map((word) => word.replace(/\\(.)/gs, '$1'))
-    const run = { cwd: resolve(cwd), files: [], goals: [], overrides, flags: [] }
+    const run = { cwd: resolve(cwd), files: [], goals: [], overrides: overridesIn(env), flags: [] }
     const make = this.#makes.get(cwd) ?? this.#make(env, { run, env, targets: 'all' })
     this.#makes.set(cwd, make)
     yield* make.follow(sought)
@@ -185,6 +221,12 @@ export class Listings {
     this.#unlisted.set(rule, calls)
     return calls === CALLS_OF_A_RULE
   }
+}
+
+/** make passes its `NAME=value` arguments on after `--`, with a backslash before each blank. */
+function overridesIn(env: SeenCall['env']): readonly string[] {
+  const [, variables = ''] = /(?:^| )-- (.*)$/s.exec(env.get('MAKEFLAGS') ?? '') ?? []
+  return (variables.match(/(?:\\.|\S)+/gs) ?? []).map((word) => word.replace(/\\(.)/gs, '$1'))
 }
 
 /** The arguments of ninja, `cmake --build` or `meson compile` that are neither options nor their values. */

@@ -1,5 +1,6 @@
 import { formatName } from '../../action/diagnostic-format.ts'
 import { momentOf } from '../../cache/cacheable.ts'
+import type { InputCheckComponents } from '../../cache/inputs/input-check.ts'
 import type { Job, Produced } from '../../contract/action.ts'
 import type { Planned } from '../../contract/tool.ts'
 import type { ExecutorComponents } from '../../execution/executors/components.ts'
@@ -13,13 +14,20 @@ export type LocalGuessComponents = ExecutorComponents & {
  * Whether a compile like this one can be guessed on this machine. Other recipes may create and remove a header while it
  * runs, so the compiler must report every file that it found.
  */
-export function canGuessLocally({
-  call,
-  listsAllInputs,
-  comparison,
-  reader,
-}: Job & Pick<Planned, 'listsAllInputs'>): boolean {
-  if (!call.options.fallback || !listsAllInputs || comparison?.redirectedTo === undefined) return false
+export function canGuessLocally(job: Job & Pick<Planned, 'listsAllInputs'>): boolean {
+  return job.listsAllInputs === true && canRunInPlace(job)
+}
+
+/** Likewise for `--all-cores`. Where directories are watched, their events show the headers that a compiler does not report. */
+export function canUseIdleCore(
+  { folderEvents }: Pick<InputCheckComponents, 'folderEvents'>,
+  job: Job & Pick<Planned, 'listsAllInputs' | 'listsIncludes'>,
+): boolean {
+  return (folderEvents === undefined ? job.listsAllInputs : job.listsIncludes) === true && canRunInPlace(job)
+}
+
+function canRunInPlace({ call, comparison, reader }: Job): boolean {
+  if (!call.options.fallback || comparison?.redirectedTo === undefined) return false
   return formatName(reader.ownFormat) === formatName(reader.format)
 }
 

@@ -50,7 +50,7 @@ export function criticalGuess<T extends Ordered>(
  */
 export function nextGuess<T extends Ordered>(all: readonly T[], init: NextGuessInit<T>): T | undefined {
   const { position, idleMs, queuedMs = 0, passingMs, jobs, speed, hasIdleSlot, accepts } = init
-  const inOrder = [...all.filter(({ order }) => order >= position), ...all.filter(({ order }) => order < position)]
+  const inOrder = inBuildOrder(all, position)
   let askedInMs = idleMs
   let best: { readonly candidate: T; readonly slackMs: number } | undefined
   for (const candidate of inOrder) {
@@ -64,6 +64,11 @@ export function nextGuess<T extends Ordered>(all: readonly T[], init: NextGuessI
   if (best !== undefined) return best.candidate
   // The build will wait for the last ones. Of equals, it asks for the last one latest.
   return hasIdleSlot && speed * LEAD > 1 ? costliestFirst(inOrder.reverse()).find(accepts) : undefined
+}
+
+/** From the build's position onwards. Then come those that it has passed over. */
+export function inBuildOrder<T extends Ordered>(all: readonly T[], position: number): T[] {
+  return [...all.filter(({ order }) => order >= position), ...all.filter(({ order }) => order < position)]
 }
 
 export function totalCost(all: readonly Ordered[]): number {

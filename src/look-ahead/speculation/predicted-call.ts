@@ -45,6 +45,12 @@ export function unwrappedCall(
   return known.includes(UNKNOWN) ? undefined : { words: [example.call.words[0] ?? '', ...known], source, output }
 }
 
+/** The same command for another source, with the outputs that are named after it. */
+export function withSource(call: CompileCommandLine, source: string): CompileCommandLine {
+  const rename = renaming(call, { source })
+  return { words: call.words.map(rename), source, output: rename(call.output) }
+}
+
 /** The build file may name the compiler in another way than the launcher reports it. */
 function programOf({ listed, call }: Example): string {
   const [tool = ''] = call.words

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
 import { untilAborted } from '../../base/async/until-aborted.ts'
+import { AgingMap } from '../../base/collections/aging-map.ts'
 import { GUESSED_BUILDS_MAX } from '../../base/limits/speculation-limits.ts'
 import type { Executor, Job, Outcome } from '../../contract/action.ts'
 import type { CallFiles, Planned } from '../../contract/tool.ts'
@@ -26,6 +27,8 @@ export class Speculator implements Executor {
   readonly #components: SpeculatorComponents & BuildSpeculationComponents
   /** By build ID, the oldest first. */
   readonly #builds = new Map<string, BuildSpeculation>()
+  /** The latest ended builds that `--all-cores` would have helped. */
+  readonly #serialBuilds = new AgingMap<string, true>(GUESSED_BUILDS_MAX)
 
   constructor(components: SpeculatorComponents) {
     const own = { tasks: new RunningTasks(), totals: this.totals }
@@ -46,7 +49,13 @@ export class Speculator implements Executor {
     const build = this.#builds.get(id)
     build?.stop()
     this.#builds.delete(id)
+    if (build?.leftCoresIdle) this.#serialBuilds.set(id, true)
     return build?.finding
+  }
+
+  /** Whether a build that has just ended should be told of `--all-cores`. */
+  leftCoresIdle(id: string): boolean {
+    return this.#serialBuilds.get(id) === true
   }
 
   /** How many compiles of a running build have not ended yet, if its build files tell. */
@@ -78,7 +87,7 @@ export class Speculator implements Executor {
     if (!remote) this.buildEnded(id)
     const build = this.#builds.get(id)
     if (build === undefined || files === undefined) return executor.execute(job, signal)
-    const { guess, stored, end } = build.begins(job, files)
+    const { id: output, guess, stored, end } = build.begins(job, files)
     const isEligible = usesPeers(job) && policy.cache !== undefined && !peer && !hasOtherView(this.#components, call)
     const missed = () => isEligible && build.missed(job, files)
     const { key, step, description } = job.action.identity ?? {}
@@ -109,6 +118,7 @@ export class Speculator implements Executor {
       const spentMs = Math.round((guess ?? stored)?.spentMs ?? 0)
       if (times !== undefined) {
         call.times.guess = times
+        build.guesses.wasUsed(output)
         this.totals.used += 1
         this.totals.usedMs += spentMs
       } else if (guess !== undefined) build.guesses.discard(guess)

@@ -100,6 +100,7 @@ export async function planCompile(
   return withCompatible(components, call, toolchain, {
     ...plan,
     invocation,
+    listsIncludes: invocation.needsTree === undefined,
     listsAllInputs:
       FAMILIES[invocation.family].dependencies.listsProbedHeaders &&
       !invocation.dependency?.args.includes('-MMD') &&

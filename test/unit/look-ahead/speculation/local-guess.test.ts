@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { NO_PATHS, pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
+import type { Candidate } from '../../../../src/look-ahead/speculation/candidate.ts'
 import { planGuess } from '../../../../src/look-ahead/speculation/early-compile.ts'
+import { IdleCores, type IdleCoresComponents } from '../../../../src/look-ahead/speculation/idle-cores.ts'
 import { canGuessLocally, guessLocally } from '../../../../src/look-ahead/speculation/local-guess.ts'
 import { agentBench, COMPILE, compiled } from '../../agent/agent-rig.ts'
 import { FakeLauncher } from '../../agent/fake-launcher.ts'
@@ -26,6 +28,19 @@ test('a compile is guessed locally only if it will list every file, and may run 
   const calls = [{}, { family: 'gcc' as const }, { options: ['-MMD'] }, { env: ['HG_FALLBACK=off'] }]
   const allowed = await Promise.all(calls.map(async (call) => canGuessLocally((await planned(call)).job)))
   assert.deepEqual(allowed, [true, false, false, false])
+})
+
+test('an idle core needs the option, enough memory, and for gcc watched directories', POSIX, async () => {
+  const fits = async (call: Parameters<typeof planned>[0], spareBytes: number) => {
+    const { components, job } = await planned(call)
+    const { size } = job.action
+    const usableMemoryBytes = () => components.memory.estimate(size) + spareBytes
+    const cores = new IdleCores({ ...components, usableMemoryBytes } as unknown as IdleCoresComponents)
+    return cores.fitting([{ size, like: { job } } as unknown as Candidate]).length === 1
+  }
+  const env = ['HG_ALL_CORES=on']
+  const answers = [fits({ env }, 0), fits({}, 0), fits({ env }, -1), fits({ env, family: 'gcc' }, 0)]
+  assert.deepEqual(await Promise.all(answers), [true, false, false, false])
 })
 
 for (const [story, rule, isValid, isUsed] of [

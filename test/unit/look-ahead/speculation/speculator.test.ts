@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { type AgentComponents, serveLauncher } from '../../../../src/agent/agent.ts'
 import { sha256 } from '../../../../src/base/data/digest.ts'
+import { NEIGHBOURS } from '../../../../src/base/limits/speculation-limits.ts'
 import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
 import type { Call } from '../../../../src/execution/calls/call.ts'
 import { createExecutor } from '../../../../src/execution/executors/executors.ts'
@@ -37,6 +38,7 @@ function project({
   doomed = 'h',
   earlierBuilds = undefined as EarlierBuilds | undefined,
   announced = {},
+  hasMeshKey = false,
   stems = STEMS,
   preprocess = undefined as (() => string) | undefined,
   /** Replaces components of the agent. */
@@ -102,7 +104,7 @@ function project({
   const runInNode = async () => ({ ...printed(), exitCode: 0, signal: undefined, overflowed: false, cpuMs: 1 })
   const agent = { ...components, dispatcher, relativeSpeeds, peers, treePacker, runInNode, ...changes }
   const speculator = new Speculator({
-    ...{ ...agent, buildFiles, earlierBuilds, cores: 1 },
+    ...{ ...agent, buildFiles, earlierBuilds, cores: 1, hasMeshKey, freeCores: () => 0, usableMemoryBytes: () => 0 },
     compileInPlace: () => assert.fail('a serial build gets no local guess'),
     executor: createExecutor(agent),
     loadInterest: { during: (work) => work() },
@@ -256,10 +258,52 @@ suite('a serial build', POSIX, () => {
     assert.deepEqual([stemsGuessed(), await compile('e', { options })], ['ce', 'guessed'])
   })
 
-  test('that nothing lists sends no other source of its directory', async () => {
-    const { begin, stemsGuessed } = project({ contents: {} })
-    await begin('abc')
+  test('that nothing lists sends no other source of its directory to a mesh without a key', async () => {
+    for (const env of [[], ['HG_ALL_CORES=on']]) {
+      const { begin, stemsGuessed } = project({ contents: {} })
+      await begin('abc', { env })
+      assert.equal(stemsGuessed(), '')
+    }
+  })
+
+  test('that nothing lists sends those to a mesh with a key, from its second call on', async () => {
+    const { begin, compile, stemsGuessed } = project({ contents: {}, hasMeshKey: true })
+    await begin('a')
     assert.equal(stemsGuessed(), '')
+    await begin('b')
+    assert.equal(await compile('e'), 'guessed')
+  })
+
+  test('gets more such guesses only by using one', async () => {
+    const stems = Array.from({ length: 40 }, (_, at) => `s${at + 10}`)
+    const { clock, compile, guessed } = project({ contents: {}, stems, hasMeshKey: true })
+    for (const stem of stems.slice(0, 25)) {
+      if (!guessed.includes(`${stem}.o`)) await compile(stem)
+      await clock.run(1_000)
+    }
+    assert.equal(guessed.length, NEIGHBOURS.first)
+    assert.equal(await compile(guessed[0]?.replace('.o', '') ?? ''), 'guessed')
+    await clock.run(1_000)
+    assert.equal(guessed.length, NEIGHBOURS.first + NEIGHBOURS.perUsed)
+  })
+
+  test('recognizes an earlier build whose sources and dependencies were in other directories', async () => {
+    const optionsIn = (name: string) => [`-I/tmp/env-${name}/include`, '-isystem', `/tmp/lib-${name}`]
+    const recipes = [...'ace'].map((stem) => ({
+      cwd: '/other',
+      source: `/other/${stem}.c`,
+      words: ['gcc', '-O1', ...optionsIn('old'), '-c', `${stem}.c`],
+    }))
+    const earlierBuilds = { named: () => recipes.slice(0, 1), below: () => recipes, projectOf: () => '/other' }
+    for (const [level, maker] of [
+      ['-O1', 'guessed'],
+      ['-O2', 'asked'],
+    ] as const) {
+      const { begin, compile } = project({ contents: {}, earlierBuilds })
+      const options = [level, ...optionsIn('new')]
+      await begin('a', { options })
+      assert.equal(await compile('e', { options }), maker)
+    }
   })
 
   test('learns the options that its makefile does not show', async () => {

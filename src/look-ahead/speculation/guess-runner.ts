@@ -1,0 +1,144 @@
+import type { RunningTasks } from '../../base/async/running-tasks.ts'
+import type { LoadInterest } from '../../scheduler/peers/load-interest.ts'
+import type { Batch } from './batch.ts'
+import type { BuildCounts } from './build-counts.ts'
+import { type Candidate, helloOf } from './candidate.ts'
+import type { Candidates } from './candidates.ts'
+import { type GuessedJob, planGuess } from './early-compile.ts'
+import { Guess, type GuessEnd } from './guess.ts'
+import type { Guesses } from './guesses.ts'
+import { IdleCores, type IdleCoresComponents } from './idle-cores.ts'
+import { canGuessLocally, deservesLocalCore, LOCAL_GUESS_MIN_MS } from './local-guess.ts'
+import { UNCERTAINTY } from './next-guess.ts'
+import type { Outdated } from './outdated.ts'
+
+export type GuessRunnerComponents = IdleCoresComponents & {
+  readonly loadInterest: Pick<LoadInterest, 'during'>
+  readonly tasks: RunningTasks
+  /** This machine's cores. */
+  readonly cores: number
+}
+
+/** The state of the build that the guesses are for. */
+export interface GuessRunnerInit {
+  readonly guesses: Guesses
+  readonly candidates: Candidates
+  readonly counts: BuildCounts
+  readonly outdated: Outdated
+  readonly stopping: AbortSignal
+  /** Called when there may be room for another guess. */
+  readonly wake: () => void
+}
+
+interface QueueTerms {
+  readonly isCritical: boolean
+  readonly backlogMs: () => number
+  readonly batch: Batch | undefined
+}
+
+/** Turns the chosen candidates of one build into guesses, and follows those to their end. */
+export class GuessRunner {
+  readonly #components: GuessRunnerComponents
+  readonly #build: GuessRunnerInit
+  readonly #began: number
+  readonly idleCores: IdleCores
+  /** The queued guesses that have not started yet, and those that may run locally. */
+  readonly waiting = new Map<Guess, Candidate>()
+  readonly local = new Set<Guess>()
+
+  constructor(components: GuessRunnerComponents, build: GuessRunnerInit) {
+    this.#components = components
+    this.#build = build
+    this.#began = components.clock.now()
+    this.idleCores = new IdleCores(components)
+  }
+
+  /** The queue gives a serial build no local guess, because its user may want one compiler at a time here. */
+  mayRunLocally(candidate: Candidate): boolean {
+    const { clock, cores } = this.#components
+    const own = Math.min(this.#build.counts.mostRunning, cores)
+    return own > 1 && this.local.size < own && deservesLocalCore(candidate, clock.now() - this.#began)
+  }
+
+  /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
+  queue(candidate: Candidate, { isCritical, backlogMs, batch }: QueueTerms): Promise<void> {
+    return this.#start(candidate, (guess, job) => {
+      const { id, basis, costMs } = candidate
+      if (isCritical && this.mayRunLocally(candidate) && canGuessLocally(job)) this.local.add(guess)
+      this.waiting.set(guess, candidate)
+      void guess.started.then(() => {
+        this.waiting.delete(guess)
+        if (guess.localRun === undefined) this.local.delete(guess)
+        this.#build.wake()
+      })
+      const terms = {
+        isCritical,
+        keepsSlot: isCritical && basis === 'goals',
+        backlogMs: () => backlogMs() / (isCritical ? UNCERTAINTY : 1),
+        localRoom: () => (this.local.has(guess) ? Number.POSITIVE_INFINITY : 0),
+        giveWay: () => this.#redo(id, guess),
+      }
+      const arrive = isCritical && costMs >= LOCAL_GUESS_MIN_MS ? undefined : batch?.add(costMs)
+      return this.#components.loadInterest.during(() => guess.run(job, terms, arrive))
+    })
+  }
+
+  /** Resolves as `queue` does. */
+  runOnIdleCore(candidate: Candidate): Promise<void> {
+    return this.#start(candidate, (guess, job) => this.idleCores.run(guess, job, this.#build.stopping))
+  }
+
+  /** Redoes a guess whose inputs have changed, as they do when the build generates a header. False if none is due. */
+  async checkOne(): Promise<boolean> {
+    const { guesses, counts, stopping } = this.#build
+    const [id, guess] = guesses.nextToCheck() ?? []
+    if (id === undefined || guess === undefined) return false
+    const present = await planGuess(this.#components, guess.hello, { cancelled: stopping })
+    if (present?.action.identity?.key === (await guess.planned)?.action.identity?.key) return true
+    counts.failures = 0
+    this.#redo(id, guess)
+    return true
+  }
+
+  async #start(candidate: Candidate, run: (guess: Guess, job: GuessedJob) => Promise<GuessEnd>): Promise<void> {
+    const { guesses, candidates, counts, outdated, stopping } = this.#build
+    const { id, isMaybe, basis } = candidate
+    candidates.open.delete(id)
+    const guess = new Guess(this.#components, helloOf(candidate))
+    guesses.add(id, guess, basis)
+    const job = await guess.planned
+    const isUpToDate = isMaybe && !outdated.isOlder(id, job?.action.identity?.description.tree.files ?? [])
+    if (job === undefined || isUpToDate || stopping.aborted) {
+      guess.cancel()
+      counts.wastedScans += 1
+      if (isUpToDate) candidates.asked.add(id)
+      return isUpToDate ? guesses.drop(id, guess) : guesses.failed(id, guess)
+    }
+    counts.guessed += 1
+    void this.#components.tasks.track(run(guess, job).then((end) => this.#onEnd(candidate, guess, end)))
+  }
+
+  async #onEnd(candidate: Candidate, guess: Guess, end: GuessEnd): Promise<void> {
+    const { guesses, counts, wake } = this.#build
+    const { id } = candidate
+    this.local.delete(guess)
+    if (end === 'cached') counts.wastedScans += 1
+    if (end === 'ready' || end === 'cached') {
+      counts.failures = 0
+      await guesses.ready(id, guess)
+    } else if (end === 'failed') {
+      counts.failures += 1
+      guesses.failed(id, guess)
+    } else {
+      candidate.tries += 1
+      this.#redo(id, guess)
+    }
+    wake()
+  }
+
+  /** Makes a guess's output a candidate again. */
+  #redo(id: string, guess: Guess): void {
+    this.#build.guesses.drop(id, guess)
+    this.#build.candidates.reopen(id)
+  }
+}
