@@ -235,6 +235,7 @@ export const SETTINGS = {
     kind: compilerOptions,
     fallback: () => [],
     help: 'Options of gcc and clang that hybridgrid does not know, and [for which you vouch](compiler-support.md#vouching-for-an-option). Separate them with semicolons.',
+    defaultText: 'none',
   }),
   cacheHttp: setting({
     flag: 'cache-http',

@@ -22,7 +22,7 @@ suite('a real plugin is cached until it changes', {
   })
 
   test('the one with which AFL++ has gcc log comparisons', async () => {
-    const afl = await debianSource('aflplusplus', '4.04')
+    const afl = await debianSource('aflplusplus', '4.21', 'trixie')
     const at = new ComparedProject(root, mesh, { 'a.c': 'int f(int x) { if (x == 1234) return 7; return x; }\n' })
     const command = 'gcc -O1 -fplugin=./cmplog.so -c a.c'
     const objects = new Set([(await at.plain(['gcc', '-O1', '-c', 'a.c']))['./a.o']])
@@ -42,8 +42,8 @@ suite('a real plugin is cached until it changes', {
     await at.shell('cp /usr/lib/*/ClazyPlugin.so clazy.so')
     await at.expect(command, 'local cache')
     await at.expect(command, 'local cache', settings)
-    await at.shell('sed -i "s/non const global/NON CONST GLOBAL/" clazy.so')
+    await at.shell('sed -i "s/non const glob/NON CONST glob/" clazy.so')
     await at.expect(command, 'local cache', settings)
-    assert.match(`${(await at.plain(command.split(' '), settings))['stderr']}`, /NON CONST GLOBAL/)
+    assert.match(`${(await at.plain(command.split(' '), settings))['stderr']}`, /NON CONST global/)
   })
 })

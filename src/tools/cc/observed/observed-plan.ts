@@ -80,7 +80,7 @@ function dryRunFor(
   { options, language }: CompileInvocation,
 ): Promise<DriverRun | undefined> {
   const kept = options.flatMap(({ args, unlisted }) => (!unlisted && NAMES_INPUT.test(args[0] ?? '') ? [] : args))
-  return drivers.run({ ...hello, toolchain, env }, { args: dryRunOf(kept, language), state: hello.cwd })
+  return drivers.run({ ...hello, toolchain, env }, { args: [...dryRunOf([], language), ...kept], state: hello.cwd })
 }
 
 async function commandOf(

@@ -59,7 +59,8 @@ export const DRY_RUN_SOURCE = '-'
 
 /** The arguments that print the commands of a compile without running them. Workers digest the output's name, too. */
 export function dryRunOf(options: readonly string[], language: string): readonly string[] {
-  return [...options, '-###', '-c', '-x', language, DRY_RUN_SOURCE, '-o', 'null.o']
+  // `-###` comes first, so that no option which lacks its value can take it away.
+  return ['-###', ...options, '-c', '-x', language, DRY_RUN_SOURCE, '-o', 'null.o']
 }
 
 /** Runs compiler drivers to learn what they would do, and caches their answers. */

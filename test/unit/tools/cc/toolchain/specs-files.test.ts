@@ -38,7 +38,7 @@ const processes: ToolchainProcesses = {
     if (names.some((name) => !(name in ADDS))) return { ...answer(''), exitCode: 1 }
     const specs = names.flatMap((name) => ADDS[name] ?? [])
     const read = names.map((name) => `Reading specs from ${join(folder, name)}\n`).join('')
-    const options = args.slice(0, args.indexOf('-###')).filter((word) => !word.startsWith('-specs='))
+    const options = args.slice(1, args.lastIndexOf('-c')).filter((word) => !word.startsWith('-specs='))
     const compile = ['/lib/cc1', '-quiet', ...specs.map(({ first = '' }) => first), ...options]
     compile.push('-mthumb', ...specs.map(({ amid = '' }) => amid), '-mlittle-endian', '-o', `"/tmp/cc${asked}.s"`)
     return answer('', `${read}Target: arm\n ${compile.join(' ')}\n as -o /dev/null /tmp/cc${asked}.s\n`)
