@@ -1,8 +1,12 @@
 import { createHash } from 'node:crypto'
 import { type FileHandle, open, stat } from 'node:fs/promises'
+import { nextTurn } from '../base/clock.ts'
 import { errnoOf, HybridgridError } from '../base/errors.ts'
+import type { ActionResult } from './action-result.ts'
 import { replaceArchive } from './archive-file.ts'
 import type { Cache } from './cache.ts'
+import type { ActionKey } from './digest.ts'
+import { MANIFEST_MAX_BYTES } from './manifests.ts'
 import { mayReplicate, openEntry, storeEntry } from './mesh/cache-entry.ts'
 import {
   decodePortableEntry,
@@ -85,7 +89,9 @@ async function exportArchive(
       await handle.writeFile(bytes)
     }
     await write(HEADER)
-    for (const [key, result] of cache.list(task === 'export-used' ? cache.imports.of([file, cwd]) : undefined)) {
+    for await (const [key, result] of task === 'export-used'
+      ? usedSince(cache, cache.imports.of([file, cwd]))
+      : cache.list()) {
       if (marked.has(key)) continue
       signal.throwIfAborted()
       const cacheEntry = mayReplicate(result) && rules.allows(key, result) ? await openEntry(cache, result) : undefined
@@ -104,6 +110,28 @@ async function exportArchive(
     return kept ?? counts
   } catch (error) {
     throw explained(error, `${file} cannot be written`, 'check that its directory exists, is writable and has room')
+  }
+}
+
+/** The results that were used since a wall time, and the manifests that lead to them from other directories. */
+async function* usedSince(
+  cache: ArchiveComponents['cache'],
+  time: number,
+): AsyncIterable<readonly [ActionKey, ActionResult]> {
+  const used = new Set<string>()
+  for (const entry of cache.list(time)) {
+    used.add(entry[0])
+    yield entry
+  }
+  // A hit under its own key does not read such a manifest.
+  for (const [key, result] of cache.list()) {
+    await nextTurn()
+    const [only, ...others] = result.outputs
+    if (used.has(key) || result.costMs > 0 || others.length > 0 || !only || only.bytes > MANIFEST_MAX_BYTES) continue
+    const named = Buffer.from((await cache.blobs.read(only.digest)) ?? [])
+      .toString('latin1')
+      .match(/[\da-f]{64}/g)
+    if (named?.some((each) => used.has(each))) yield [key, result]
   }
 }
 

@@ -51,6 +51,7 @@ export interface Cache extends CacheMaintenance {
   start(): Promise<void>
   /** Resolves when the directory scan is complete. */
   whenLoaded(): Promise<void>
+  readonly saveUses: CacheFiles['saveUses']
   /** Nothing is written after this resolves. */
   stop(): Promise<void>
 }
@@ -83,6 +84,7 @@ export function createCache(components: CacheComponents, init: CacheFilesInit): 
     progress: () => maintenance.progress,
     start: () => files.start(),
     whenLoaded: () => files.whenLoaded(),
+    saveUses: () => files.saveUses(),
     stop: async () => {
       await maintenance.stop()
       await files.stop()

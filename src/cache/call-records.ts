@@ -9,7 +9,7 @@ export interface CallRecordsComponents {
   readonly results: Pick<ActionResults, 'find'>
 }
 
-/** The files from which launchers repeat hits. They share the cache's size limit, and never leave this machine. */
+/** The files from which launchers repeat hits. They take a bounded share of the cache, and never leave this machine. */
 export class CallRecords {
   readonly #files: CacheFiles
   readonly #results: Pick<ActionResults, 'find'>

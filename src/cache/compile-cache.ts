@@ -288,7 +288,9 @@ export class CompileCache {
     signal: AbortSignal,
     sharing: Sharing,
   ): Promise<CacheHit | undefined> {
-    const hit = (await sharing.storage?.fetch(key, signal)) ? await this.#find(key, outputs, signal) : undefined
+    const hit = (await sharing.storage?.fetch(key, signal, sharing.costMs))
+      ? await this.#find(key, outputs, signal)
+      : undefined
     return hit && this.#fromStorage(key, hit, sharing)
   }
 

@@ -7,6 +7,8 @@ export type Storage = Pick<RemoteCache, 'isWritable' | 'fetch' | 'noteLocalHit' 
 export interface Sharing {
   readonly replicas: boolean
   readonly storage: Storage | undefined
+  /** For a lookup: the time that a hit would probably save. */
+  readonly costMs?: number
 }
 
 export const WITH_REPLICAS: Sharing = { replicas: true, storage: undefined }

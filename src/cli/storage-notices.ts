@@ -33,6 +33,10 @@ const PROBLEMS: Readonly<Record<StorageProblem['code'], Wording>> = {
   failed: ['does not work', 'check AWS_ENDPOINT_URL, AWS_REGION and the network'],
   silent: ['does not answer', 'check AWS_ENDPOINT_URL and the network; behind a proxy, set HTTPS_PROXY'],
   slow: ['answered too slowly for some results', 'use storage that is closer to this machine'],
+  'slow-credentials': [
+    'was not used for the first compiles, because getting its credentials took too long',
+    'get them before the build, and set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
+  ],
   damaged: ['had damaged results', 'they are replaced when a node that may write compiles them again'],
   'other-key': [
     'had results that were not stored with this mesh key',

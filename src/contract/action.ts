@@ -97,8 +97,11 @@ export interface Policy {
 }
 
 export interface CachePolicy {
-  /** `exclusive`: look in the mesh, wait for whoever runs the same action, and make others wait after a miss. */
-  readonly lookup: 'local' | 'mesh' | 'exclusive'
+  /**
+   * `storage`: ask the build's storage, but no peer. `exclusive`: look in the mesh, wait for whoever runs the same action, and
+   * make others wait after a miss.
+   */
+  readonly lookup: 'local' | 'storage' | 'mesh' | 'exclusive'
   /** Set if no peer has the toolchain. Then none runs the same action, and only one that has left can have stored it. */
   readonly isUnshared?: boolean
   /** `later`: when the build pauses. */

@@ -17,7 +17,7 @@ import type { NodeBasics } from './node-basics.ts'
 import { isHexKey } from './settings/mesh-key.ts'
 
 export interface StorageAnswersParts
-  extends Pick<SharedCache, 'compiles' | 'storages' | 'destinations' | 'resultFolders' | 'fitFor'> {
+  extends Pick<SharedCache, 'compiles' | 'storages' | 'destinations' | 'resultFolders' | 'recentManifests' | 'fitFor'> {
   readonly cache: RuledCache
   readonly jobs: Pick<JobLog, 'over'>
   readonly meshKey: Uint8Array | undefined
@@ -39,7 +39,17 @@ const isStorageQuery = fields({
 /** The queries about a build's destinations, the remote storage and archives. */
 export function storageAnswers(
   { clock, settings, stops }: NodeBasics,
-  { cache, compiles, storages, destinations, resultFolders, fitFor, jobs, meshKey }: StorageAnswersParts,
+  {
+    cache,
+    compiles,
+    storages,
+    destinations,
+    resultFolders,
+    recentManifests,
+    fitFor,
+    jobs,
+    meshKey,
+  }: StorageAnswersParts,
 ): readonly (readonly [string, (args: unknown) => unknown])[] {
   const poll = <T>(work: Promise<T>) => withDeadline(clock, POLL_MS, undefined, () => work).catch(() => undefined)
 
@@ -87,6 +97,15 @@ export function storageAnswers(
     return { url, mode, ...shown.remote.status(), isSettled }
   }
 
+  /** Puts on disk all that a later node needs to use a build's results, because this one may be killed next. */
+  async function saveResults(args: unknown): Promise<null> {
+    if (isStorageQuery(args) && args.build !== undefined) await jobs.over(args.build)
+    await compiles.flush()
+    resultFolders.flush()
+    await Promise.all([recentManifests.flush(), cache.saveUses()])
+    return null
+  }
+
   const stopping = new AbortController()
   /** Archive tasks run one after the other. Each is kept until its end has been reported. */
   const tasks = new Map<string, Promise<ArchiveProgress>>()
@@ -123,6 +142,7 @@ export function storageAnswers(
   return [
     ['fit', fitFor],
     ['storage', storage],
+    ['save-results', saveResults],
     ['postponed-uploads', postponed],
     ['cache-archive', archive],
   ]

@@ -64,6 +64,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     if (name === undefined || !cache || recache || verify || peer || hasOtherView(this.#components, call)) return
     // A configure test has new inputs for the same command line each time.
     if (planned.kind !== 'action' || planned.isProbe || planned.noTree) return
+    if (planned.action.identity?.description.preprocessed !== undefined) return // Each new plan would preprocess again.
     if (finished.lookup === undefined || finished.exitCode || finished.uncached) return
     void this.#tasks.track(this.#recordSoon(name, finished.lookup.key, served))
   }

@@ -12,6 +12,10 @@ export const STORAGE_PAUSE_MS = 5_000
 /** Storage that answers no request for this long counts as hanging. It gets longer once it has answered. */
 export const STORAGE_FIRST_ANSWER_MS = 3_000
 export const STORAGE_NEXT_ANSWER_MS = 10_000
+/** Lookups wait for this long after a build has begun to load the client library and to get its credentials. */
+export const STORAGE_SET_UP_MS = 3_000
+/** The share of a compile's expected time that its lookup may wait, if the storage has been answering within that. */
+export const LOOKUP_WAIT_COST_SHARE = 1 / 4
 
 /** Downloads in flight. Any more lookups are misses, so that hanging storage cannot pile up requests. */
 export const STORAGE_DOWNLOADS_MAX = 48

@@ -4,6 +4,7 @@ import type { Clock } from '../../base/clock.ts'
 import { AgingMap } from '../../base/collections/aging-map.ts'
 import { LOOKUP_WAIT_MAX_MS } from '../../base/limits/cache-limits.ts'
 import {
+  LOOKUP_WAIT_COST_SHARE,
   PREFETCH_LIST_KEYS,
   STORAGE_DOWNLOADS_MAX,
   STORAGE_KEYS_MAX,
@@ -105,15 +106,16 @@ export class RemoteCache {
 
   /**
    * Downloads a result into the local store, and resolves to whether it arrived within the time that is worth waiting.
-   * The download goes on after that. Rejects only with the reason of `signal`.
+   * The download goes on after that. `costMs` is what a hit would save. Rejects only with the reason of `signal`.
    */
-  async fetch(key: ActionKey, signal: AbortSignal): Promise<boolean> {
+  async fetch(key: ActionKey, signal: AbortSignal, costMs = 0): Promise<boolean> {
     const { clock, lookupGraceMs = 0 } = this.#components
     const download = this.#downloads.get(key) ?? this.#startDownload(key)
     if (download === undefined) return false
+    await this.#bucket.whenSetUp(signal)
     const begun = clock.now()
     const arrival = download.then((result) => {
-      const tookMs = clock.now() - begun
+      const tookMs = this.#bucket.msSinceSent(begun)
       if (result === undefined) return false
       // A hit that nobody waited for counts too: it shows that waiting pays again.
       if (tookMs < LOOKUP_WAIT_MAX_MS) this.#budget.add(result.costMs - tookMs)
@@ -121,7 +123,9 @@ export class RemoteCache {
       this.#onUse(key)
       return true
     })
-    const allowedMs = this.#budget.allowedMs() + lookupGraceMs
+    // However many lookups have missed, an answer that is quick beside the compile is worth waiting for.
+    const worthMs = Math.min(LOOKUP_WAIT_COST_SHARE * costMs, LOOKUP_WAIT_MAX_MS)
+    const allowedMs = Math.max(this.#budget.allowedMs(), this.#bucket.answerMs < worthMs ? worthMs : 0) + lookupGraceMs
     if (allowedMs === 0) return false
     const isFound = await withDeadline(clock, allowedMs, signal, () => arrival).catch(() => false) // Too late.
     signal.throwIfAborted()

@@ -83,7 +83,7 @@ export class Storages {
       settings,
       label,
       isWritable: settings.mode === 'read-write',
-      fetch: (key, signal) => connect().remote.fetch(key, signal),
+      fetch: (...lookup) => connect().remote.fetch(...lookup),
       noteLocalHit: (key, costMs) => this.#onLocalHit(connect(), key, costMs),
       upload: (key) => write().upload(key),
       withdraw: (key) => write().withdraw(key),

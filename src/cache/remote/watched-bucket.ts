@@ -8,12 +8,20 @@ import {
   STORAGE_PAUSE_MS,
   STORAGE_READABLE_MS,
   STORAGE_REQUEST_MS,
+  STORAGE_SET_UP_MS,
   STORAGE_UPLOAD_MIN_BYTES_PER_MS,
 } from '../../base/limits/storage-limits.ts'
 import type { Logger } from '../../base/log.ts'
 import { type Bucket, isExpiry, type ResolvedAccess, STORAGE_FAILURES, StorageError } from './bucket.ts'
 
-export const STORAGE_PROBLEMS = [...STORAGE_FAILURES, 'silent', 'slow', 'damaged', 'other-key'] as const
+export const STORAGE_PROBLEMS = [
+  ...STORAGE_FAILURES,
+  'silent',
+  'slow',
+  'slow-credentials',
+  'damaged',
+  'other-key',
+] as const
 
 /** Something that is wrong with the storage. It contains no secret. */
 export interface StorageProblem {
@@ -61,6 +69,10 @@ export class WatchedBucket {
   #lastHitAt = Number.NEGATIVE_INFINITY
   #readCheck: { readonly at: number; readonly done: Promise<unknown> } | undefined
   #hasAnswered = false
+  #lastDownloadMs = 0
+  /** Set while the client library is loading or getting credentials. No request is sent meanwhile. */
+  #setUp: { readonly since: number; readonly done: Promise<unknown> } | undefined
+  #setUpAt = Number.NEGATIVE_INFINITY
   /** Since when requests have been waiting without any of them being answered. */
   #waitingSince: number | undefined
 
@@ -72,7 +84,41 @@ export class WatchedBucket {
   resolve(): Promise<ResolvedAccess | undefined> {
     const signal = AbortSignal.any([this.#stopping.signal])
     const work = async (deadline: AbortSignal) => (await this.#open(deadline)).resolve(deadline)
-    return withDeadline(this.#components.clock, STORAGE_REQUEST_MS, signal, work).catch(() => undefined)
+    const { clock } = this.#components
+    const done: Promise<ResolvedAccess | undefined> = withDeadline(clock, STORAGE_REQUEST_MS, signal, work)
+      .catch(() => undefined)
+      .finally(() => {
+        if (this.#setUp?.done !== done) return
+        // The requests that were made meanwhile have only now been sent.
+        if (this.#waitingSince !== undefined && this.#waitingSince >= this.#setUp.since)
+          this.#waitingSince = clock.now()
+        this.#setUp = undefined
+        this.#setUpAt = clock.now()
+      })
+    this.#setUp = { since: clock.now(), done }
+    return done
+  }
+
+  /** Resolves when requests can be sent, or when that has taken too long. Never rejects. */
+  async whenSetUp(signal: AbortSignal): Promise<void> {
+    if (this.#setUp === undefined) return
+    const { clock } = this.#components
+    const { since, done } = this.#setUp
+    const leftMs = since + STORAGE_SET_UP_MS - clock.now()
+    if (leftMs > 0) await withDeadline(clock, leftMs, signal, () => done).catch(() => undefined)
+    if (this.#setUp !== undefined && !signal.aborted) this.#noted.set('slow-credentials', clock.now())
+  }
+
+  /** The time since `begun` that the storage is to blame for. */
+  msSinceSent(begun: number): number {
+    return this.#components.clock.now() - Math.max(begun, this.#setUpAt)
+  }
+
+  /** How long a download will probably take. */
+  get answerMs(): number {
+    const now = this.#components.clock.now()
+    const waitedMs = this.#isIdle ? 0 : now - (this.#waitingSince ?? now)
+    return Math.max(this.#lastDownloadMs, waitedMs)
   }
 
   /** Resolves to `failed` if the request did. */
@@ -116,6 +162,7 @@ export class WatchedBucket {
   /** Whether the storage seems to hang. */
   get isSilent(): boolean {
     if (this.#waitingSince === undefined || this.#isIdle) return false
+    if (this.#setUp !== undefined && this.#waitingSince >= this.#setUp.since) return false
     const now = this.#components.clock.now()
     if (!this.#hasAnswered) return now - this.#waitingSince >= STORAGE_FIRST_ANSWER_MS
     const sentBy = Math.max(this.#waitingSince, ...[...this.#requests].map((request) => request.sentBy))
@@ -207,6 +254,7 @@ export class WatchedBucket {
     // Not from now, or new requests would keep hiding that the storage hangs.
     const request = { sentBy: this.#waitingSince + sendingMs }
     this.#requests.add(request)
+    const begun = clock.now()
     let isAnswered = true
     try {
       const answer = await withDeadline(clock, STORAGE_REQUEST_MS + sendingMs, signal, async (deadline) =>
@@ -223,6 +271,7 @@ export class WatchedBucket {
     } finally {
       this.#requests.delete(request)
       this.#lastEndedAt = clock.now()
+      if (direction === 'download') this.#lastDownloadMs = this.msSinceSent(begun)
       if (isAnswered) this.#waitingSince = this.#requests.size > 0 ? clock.now() : undefined
     }
   }

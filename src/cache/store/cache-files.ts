@@ -67,7 +67,7 @@ export class CacheFiles {
     this.#maxBytes = maxBytes
     this.#run = random.hex(8)
     this.imports = new ImportMarks({ disk, clock }, folder)
-    this.#uses = new SavedUses({ clock, importedAt: () => this.imports.last, save: (file) => this.#saveUse(file) })
+    this.#uses = new SavedUses({ clock, importedAt: () => this.imports.lastBegun, save: (file) => this.#saveUse(file) })
   }
 
   /** Whether the directory scan is complete. */
@@ -92,6 +92,11 @@ export class CacheFiles {
     await Promise.all([this.#loading, ...this.#writes.values()])
     await this.whenRemoved()
     await this.#uses.stop()
+  }
+
+  /** Saves when each file was last used, which decides what the next node evicts and exports. */
+  saveUses(): Promise<void> {
+    return this.#uses.flush()
   }
 
   /** The index entry for a name, if there is one. */
@@ -197,6 +202,7 @@ export class CacheFiles {
     const size = bytesOnDisk(bytes.length)
     const maxBytes = this.limitFor(size)
     if (size > maxBytes && !this.index.isHeld(name)) return false
+    if (area === 'records' && !this.#makeRoomAmongRecords(size)) return false
     this.#makeRoom(size, maxBytes)
     this.#temporary += 1
     const temporary = `${this.#folder}/${TEMPORARY_FOLDER}/${this.#run}-${this.#temporary}`
@@ -242,6 +248,16 @@ export class CacheFiles {
       this.counts.evicted += 1
       this.#remove(file)
     }
+  }
+
+  /** Once records have filled their share, a new one takes the place of other records. False if it is too large for that. */
+  #makeRoomAmongRecords(bytes: number): boolean {
+    const maxBytes = RECORDS_SHARE * this.#maxBytes - bytes
+    if (maxBytes < 0) return false
+    if (this.index.recordBytes <= maxBytes) return true
+    // Finding the oldest ones may pass every file, so this makes room for more than one.
+    for (const file of this.index.oldestRecords(this.index.recordBytes - 0.9 * maxBytes)) this.#remove(file)
+    return true
   }
 
   #remove(file: CacheFile): void {
@@ -314,6 +330,9 @@ export class CacheFiles {
     return `${this.#folder}/${pathOf(area, name)}`
   }
 }
+
+/** A record saves milliseconds, and a result seconds. At the default size, this is room for the records of 6,000 large sources. */
+const RECORDS_SHARE = 1 / 8
 
 /** A disk with this much room is not asked again for each small file, because it cannot fill up so fast. */
 const ROOMY_BYTES = 1024 * 1024 * 1024

@@ -9,10 +9,15 @@ export class CacheIndex {
   readonly #holds = new Map<Sha256Hex, number>()
   readonly #counts: Record<StoreArea, number> = { blobs: 0, results: 0, records: 0 }
   #bytes = 0
+  #recordBytes = 0
 
   /** Total disk usage. */
   get bytes(): number {
     return this.#bytes
+  }
+
+  get recordBytes(): number {
+    return this.#recordBytes
   }
 
   get counts(): Readonly<Record<StoreArea, number>> {
@@ -60,6 +65,7 @@ export class CacheIndex {
     this.#order.remove(file)
     this.#bytes -= bytesOnDisk(file.bytes)
     this.#counts[file.area] -= 1
+    if (file.area === 'records') this.#recordBytes -= bytesOnDisk(file.bytes)
   }
 
   /** The files to evict to get down to `maxBytes`, or as close as held files allow. */
@@ -70,6 +76,17 @@ export class CacheIndex {
       if (this.#holds.has(file.name)) continue
       files.push(file)
       bytes -= bytesOnDisk(file.bytes)
+    }
+    return files
+  }
+
+  /** The least recently used records, which together take at least `bytes`. */
+  oldestRecords(bytes: number): readonly CacheFile[] {
+    const files: CacheFile[] = []
+    for (let file = this.#order.oldest, left = bytes; file !== undefined && left > 0; file = file.newer) {
+      if (file.area !== 'records') continue
+      files.push(file)
+      left -= bytesOnDisk(file.bytes)
     }
     return files
   }
@@ -93,5 +110,6 @@ export class CacheIndex {
     this.#files.set(file.name, file)
     this.#bytes += bytesOnDisk(file.bytes)
     this.#counts[file.area] += 1
+    if (file.area === 'records') this.#recordBytes += bytesOnDisk(file.bytes)
   }
 }

@@ -9,12 +9,16 @@ export interface ImportMarksComponents {
 
 /** No CI job runs for longer. */
 const KEPT_MS = 7 * 86_400_000
+/** The mark of the last import that failed. */
+const FAILED = 'failed'
 
 /**
  * When archives were imported, as the modification times of empty files. Jobs that share a cache are told apart by
  * their paths: the archive and the working directory.
  */
 export class ImportMarks {
+  /** When the last job began, with or without an archive. */
+  lastBegun = Number.NEGATIVE_INFINITY
   /** The time of the last import by any job. */
   last = Number.NEGATIVE_INFINITY
   readonly #components: ImportMarksComponents
@@ -29,18 +33,21 @@ export class ImportMarks {
 
   load(): void {
     this.last = this.#timeOf(this.#lastMark) ?? this.last
+    this.lastBegun = Math.max(this.last, this.#timeOf(`${this.#folder}/${FAILED}`) ?? this.last)
   }
 
   /** Records that a job's import has just ended. Never rejects. */
   async note(paths: readonly string[]): Promise<void> {
     this.last = this.#components.clock.wallTime() + 1 // Modification times are rounded.
+    this.lastBegun = this.last
     await this.#write([this.#lastMark, ...this.#marksOf(paths)], this.last)
   }
 
   /** Records the start of a job that had no archive to import, unless its paths are known. Never rejects. */
   async noteFailed(paths: readonly string[]): Promise<void> {
     const unknown = this.#marksOf(paths).filter((mark) => this.#timeOf(mark) === undefined)
-    await this.#write(unknown, this.#components.clock.wallTime())
+    this.lastBegun = this.#components.clock.wallTime()
+    await this.#write([...unknown, `${this.#folder}/${FAILED}`], this.lastBegun)
   }
 
   async #write(marks: readonly string[], now: number): Promise<void> {
@@ -58,7 +65,8 @@ export class ImportMarks {
 
   /** When the job with these paths imported. Another job may share one of them, so the earliest counts. */
   of(paths: readonly string[]): number {
-    return Math.min(this.last, ...this.#marksOf(paths).flatMap((mark) => this.#timeOf(mark) ?? []))
+    const own = this.#marksOf(paths).flatMap((mark) => this.#timeOf(mark) ?? [])
+    return own.length > 0 ? Math.min(...own) : this.last
   }
 
   #marksOf(paths: readonly string[]): readonly string[] {

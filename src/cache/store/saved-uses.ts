@@ -38,7 +38,11 @@ export class SavedUses {
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the cache is stopping'))
     await this.#loop
-    await this.#saveSome(Number.POSITIVE_INFINITY)
+    await this.flush()
+  }
+
+  flush(): Promise<void> {
+    return this.#saveSome(Number.POSITIVE_INFINITY)
   }
 
   /** Records that a file's `usedAt` has changed. */

@@ -1,9 +1,10 @@
 import type { Clock } from '../../base/clock.ts'
 import { isOff } from '../../base/data/switches.ts'
 import { STORAGE_FLUSH_BUILD_MS } from '../../base/limits/storage-limits.ts'
+import { isInContainer } from '../../base/system/in-container.ts'
 import { namedDestinations } from '../../execution/privacy/named-destinations.ts'
 import { isStorageStatus, type StorageStatus } from '../../status/storage-listing.ts'
-import type { AskAgent } from '../agent-client.ts'
+import { type AskAgent, isAnything } from '../agent-client.ts'
 import { flushStorage, isSilent } from '../flush-storage.ts'
 import { storageNotices, unfinishedUploads } from '../storage-notices.ts'
 
@@ -18,8 +19,8 @@ export interface EndedBuild {
 }
 
 /**
- * In CI, where the machine may vanish after the last command, waits for the uploads. Resolves to the summary's lines
- * about the storage. Never rejects.
+ * Where the node may end with the build, waits until the results are on disk, and in CI also for the uploads. Resolves to the
+ * summary's lines about the storage. Never rejects.
  */
 export async function finishStorage(
   components: { readonly ask: AskAgent; readonly clock: Pick<Clock, 'now' | 'sleep'> },
@@ -28,6 +29,8 @@ export async function finishStorage(
   const waits = mayWait && Boolean(env.CI) && !isOff(env.CI)
   const named = namedDestinations(env, cwd)
   const finish = async () => {
+    if (waits || (mayWait && isInContainer()))
+      await components.ask('save-results', isAnything, { build }, STORAGE_FLUSH_BUILD_MS).catch(() => undefined) // An older node does not know it.
     const before = await components.ask('storage', isStorageStatus, { build, named, afterStores: waits })
     if (!waits || before?.mode !== 'read-write' || isSilent(before)) return before
     const givesUp = (status: StorageStatus) => status.isSettled || isSilent(status) // A build waits for no retry.

@@ -44,11 +44,17 @@ export async function lookUp(
   options: Omit<LookupOptions, 'sharing'> & { readonly isBackground?: boolean },
 ): Promise<Hit | Miss | BoundToDirectory> {
   const { cache, cacheRules, previousActions } = components
-  const { lookup: scope, sharing = NOT_SHARED } = job.policy.cache ?? {}
-  const staysHere = scope === 'local' || options.where === 'here'
+  const { lookup: scope, sharing: destinations = NOT_SHARED } = job.policy.cache ?? {}
+  const { storage } = destinations
+  // A run of misses says little about a storage, which has all but the changed sources of a pull request.
+  const skipsPeers = scope === 'storage' || options.where === 'here'
+  const staysHere = scope === 'local' || (skipsPeers && storage === undefined)
+  const sharing = storage
+    ? { storage, replicas: destinations.replicas && !skipsPeers, costMs: components.costs.estimate(job.action.size) }
+    : destinations
   const manifests: Manifests = {
     recent: components.recentManifests,
-    expectsMiss: components.compileLookups.expectsMiss,
+    expectsMiss: storage === undefined && components.compileLookups.expectsMiss,
     find: (manifest) => findManifest(cache, manifest, manifest.isLocal || staysHere ? NOT_SHARED : sharing, signal),
   }
   let end: Miss['end'] | undefined
@@ -64,7 +70,7 @@ export async function lookUp(
       // The storage learns of local hits, but must not learn the key of a failure or of another directory's result.
       const allowed = lookup.isLocal && !isOwn && !alternative ? NOT_SHARED : sharing
       const found = await (isOwn && scope === 'exclusive' && !options.isBackground
-        ? cache.lookUpAndClaim(key, names, signal, { ...options, sharing })
+        ? cache.lookUpAndClaim(key, names, signal, { ...options, where: staysHere ? 'here' : 'mesh', sharing })
         : cache.look(key, names, where, signal, allowed))
       if (found?.kind === 'miss') end = found.end
       if (found?.kind !== 'hit') continue

@@ -58,11 +58,11 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
 
   /** A hit comes too late for this job, but makes the next ones wait for the mesh again. */
   async function askMeanwhile(job: Job, identity: ActionIdentity, signal: AbortSignal): Promise<void> {
-    // A storage may well have the results of a compiler that no peer has.
-    const hasStorage = job.policy.cache?.sharing?.storage !== undefined
-    if (!hasStorage && !components.compileLookups.asksInBackground(job.call.options.build)) return
+    const { cache } = job.policy
+    if (!cache?.sharing?.replicas || !components.compileLookups.asksInBackground(job.call.options.build)) return
+    const ofPeers = { ...job, policy: { ...job.policy, cache: { ...cache, sharing: WITH_REPLICAS } } }
     // A lookup fails only if the job is cancelled.
-    const found = await lookUp(components, job, identity, signal, { isBackground: true }).catch(() => undefined)
+    const found = await lookUp(components, ofPeers, identity, signal, { isBackground: true }).catch(() => undefined)
     if (found?.kind !== 'hit') return
     found.result.stored?.release()
     if (found.from !== undefined) components.compileLookups.note(true)

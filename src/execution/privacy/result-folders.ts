@@ -90,6 +90,10 @@ export class ResultFolders {
     })
   }
 
+  flush(): void {
+    this.#file.write()
+  }
+
   check(): RecordFailure | undefined {
     return this.#file.check()
   }

@@ -159,6 +159,16 @@ for (const imported of ['archive', 'missing']) {
   })
 }
 
+test('a first job, which has no archive to import, exports nothing of earlier projects', async (t) => {
+  const { folder, cache, run } = await machine(t, ['other.c', 'own.c'])
+  const tick = (from = Date.now()) => eventually('the clock moves on', 60_000, async () => Date.now() > from + 1)
+  await tick()
+  await assert.rejects(run('import', join(folder, 'archive')))
+  await tick()
+  cache.results.find(keyOf('own.c'))
+  assert.equal((await run('export-used', join(folder, 'archive'))).results, 1)
+})
+
 test('an export follows a link, and adds no permission to an existing archive', async (t) => {
   const { folder, run } = await machine(t, ['a.c'])
   const [link, target] = [join(folder, 'link'), join(folder, 'target')]

@@ -49,7 +49,7 @@ export async function planLocalOnly(
   // A private call tells nothing about what the mesh has.
   const asksMesh = localOnlyLookups.asks() && unnoted(() => components.privacy.ofJob({ call })) === undefined
   const { compile, plan } = localOnlyCall(components, call, local, toolchain)
-  const cache = { lookup: asksMesh ? 'mesh' : 'local', store: 'later', isProbe } as const
+  const cache = { lookup: asksMesh ? 'mesh' : 'storage', store: 'later', isProbe } as const
   const onOutcome = (outcome: Outcome) => {
     if (outcome.kind !== 'finished' || outcome.lookup === undefined) return
     const { lookup, place, exitCode } = outcome

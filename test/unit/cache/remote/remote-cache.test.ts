@@ -22,10 +22,13 @@ function world() {
   const storage = {
     objects: new Map<string, Uint8Array>(),
     requests: [] as string[],
+    setUpMs: 0,
     delayMs: ROUND_TRIP_MS,
     refuses: (_request: string): boolean => false,
   }
+  let setUp: Promise<void> | undefined
   const travel = async (request: string, signal: AbortSignal) => {
+    await setUp
     storage.requests.push(request)
     await clock.sleep(storage.delayMs, signal)
     if (storage.refuses(request)) throw new StorageError({ code: 'throttled' }, 'SlowDown')
@@ -34,6 +37,10 @@ function world() {
     get: (name, _maxBytes, signal) => travel(`GET ${name}`, signal).then(() => storage.objects.get(name)),
     put: (name, bytes, signal) => travel(`PUT ${name}`, signal).then(() => void storage.objects.set(name, bytes)),
     ...PLAIN_BUCKET,
+    resolve: (signal) => {
+      setUp = clock.sleep(storage.setUpMs, signal)
+      return setUp.then(() => PLAIN_BUCKET.resolve(signal))
+    },
   }
   async function run<T>(work: Promise<T>): Promise<T> {
     let isDone = false
@@ -117,6 +124,41 @@ test('after many misses, one late hit makes lookups wait again', async () => {
   const { build, runner, fill } = world()
   await fill(SOURCES.slice(100))
   assert.ok((await build(runner('second'), SOURCES)).hits >= 199)
+})
+
+for (const [how, isChanged] of [
+  ['scattered', (at: number) => at % 10 === 0],
+  ['in one run', (at: number) => at < 30],
+  ['in several runs', (at: number) => at % 100 < 10],
+] as const) {
+  test(`a change to a tenth of the sources, ${how}, leaves all other hits`, async () => {
+    const { build, runner, fill } = world()
+    await fill(SOURCES.filter((_, at) => !isChanged(at)))
+    assert.equal((await build(runner('second', { expectedMs: COST_MS }), SOURCES)).hits, 270)
+  })
+}
+
+test('the cost of a compile justifies no wait for storage that is slow or hangs', async () => {
+  for (const delayMs of [900, HOUR_MS]) {
+    const { storage, build, runner } = world()
+    storage.delayMs = delayMs
+    const { waitedMs, totalMs } = await build(runner('first', { expectedMs: COST_MS }), SOURCES)
+    assert.ok(waitedMs <= WAIT_BUDGET_INITIAL_MS + WAIT_BUDGET_REFILL_SHARE * totalMs, `waited ${waitedMs} ms`)
+  }
+})
+
+test('getting credentials is not blamed on the storage', async () => {
+  for (const [setUpMs, hits, problems] of [
+    [2_500, 1, []],
+    [9_000, 0, ['slow-credentials']],
+  ] as const) {
+    const { storage, build, runner, fill } = world()
+    await fill(['a.c'])
+    storage.setUpMs = setUpMs
+    const second = runner('second')
+    void second.remote.resolve()
+    assert.deepEqual([(await build(second, ['a.c'])).hits, second.problems], [hits, problems])
+  }
 })
 
 test('uploads that fail during an outage are made when it ends', async () => {

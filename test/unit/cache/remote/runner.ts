@@ -15,6 +15,8 @@ import { fakeSignatures, MemoryStore } from '../memory-store.ts'
 export interface RunnerInit extends Partial<Pick<RemoteCacheComponents, 'isMarked' | 'onSettled'>> {
   readonly store?: MemoryStore
   readonly meshKey?: Uint8Array
+  /** What its lookups expect a compile to cost. */
+  readonly expectedMs?: number
   readonly isWritable?: boolean
 }
 
@@ -48,6 +50,7 @@ export class Runner {
     self: string,
     {
       meshKey,
+      expectedMs = 0,
       isWritable = true,
       store = new MemoryStore(),
       isMarked = () => false,
@@ -60,7 +63,7 @@ export class Runner {
     const nothing = () => undefined
     this.rules = rules
     this.remote = new RemoteCache({ ...parts, open, self, meshKey, isMarked, onSettled }, { isWritable })
-    this.sharing = { replicas: true, storage: this.remote }
+    this.sharing = { replicas: true, storage: this.remote, costMs: expectedMs }
     this.cache = new CompileCache({
       ...parts,
       mesh: {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { sha256 } from '../../../../src/base/data/digest.ts'
 import type { BlobDigest } from '../../../../src/cache/digest.ts'
 import { keyOf, resultOf } from '../actions.ts'
 import { blobOf, CacheBench, FOLDER, KIB, wordOf } from '../cache-rig.ts'
@@ -34,6 +35,16 @@ test('the least recently used makes room, on disk too', async () => {
   assert.equal(bench.disk.files.has(bench.pathOf(b)), false)
   assert.equal(bench.cache.stats().bytes, ROOM)
   assert.equal(bench.cache.stats().evicted, 1)
+})
+
+test('call records take the place of other records, and leave older results alone', async () => {
+  const bench = await CacheBench.started(128 * KIB)
+  const blobs = await threeOn(bench)
+  const names = Array.from({ length: 100 }, (_, at) => sha256(`call ${at}`))
+  for (const name of names) await bench.cache.records.replace(name, new Uint8Array(KIB))
+  assert.equal(present(bench, ...blobs), 'xxx')
+  const kept = names.filter((name) => bench.cache.records.read(name) !== undefined)
+  assert.deepEqual(kept, names.slice(-4))
 })
 
 test('on a disk that is nearly full, new files take the place of old ones', async () => {
