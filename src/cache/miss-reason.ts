@@ -1,5 +1,5 @@
 import type { InputTree, TreeFile } from '../action/input-tree.ts'
-import { fields, flag, type Shaped, text } from '../base/data/shape.ts'
+import { added, fields, flag, list, type Shaped, text } from '../base/data/shape.ts'
 import type { ToolchainId } from '../toolchain/toolchain.ts'
 
 /** What a tool tells of an action besides its key, so that a miss can be explained. */
@@ -32,7 +32,8 @@ export type MissReason =
   /** The same files were compiled in another directory, whose result cannot be shared. */
   | { readonly code: 'other-directory'; readonly advice?: SharingAdvice }
   | { readonly code: 'compiler-changed' }
-  | { readonly code: 'arguments-changed'; readonly advice?: SharingAdvice }
+  /** `change` quotes arguments, which may hold secrets, so only `hg why` on this machine gets it. */
+  | { readonly code: 'arguments-changed'; readonly change?: string; readonly advice?: SharingAdvice }
   | { readonly code: 'environment-changed' }
   | { readonly code: 'source-changed' }
   /** Headers were changed, added or removed: the first one's path and the total count. */
@@ -54,7 +55,8 @@ export type MissReason =
 export function missReason(before: ActionFacts | undefined, now: ActionFacts): MissReason {
   if (before === undefined) return { code: 'first-time' }
   if (before.toolchain !== now.toolchain || before.compiler !== now.compiler) return { code: 'compiler-changed' }
-  if (!isSameList(before.args, now.args)) return { code: 'arguments-changed' }
+  if (!isSameList(before.args, now.args))
+    return { code: 'arguments-changed', change: changedArguments(before.args, now.args) }
   if (!isSameList(before.env.toSorted(), now.env.toSorted())) return { code: 'environment-changed' }
   const times = Boolean(before.usesTimestamp || now.usesTimestamp)
   const source = now.hasNoHeaders ? undefined : now.tree.files[0]
@@ -68,6 +70,28 @@ export function missReason(before: ActionFacts | undefined, now: ActionFacts): M
   return before.pathStates === now.pathStates && hasSamePaths(before, now)
     ? { code: 'expired' }
     : { code: 'paths-changed' }
+}
+
+const QUOTED_ARGUMENTS_MAX = 3
+const QUOTED_MAX_LENGTH = 200
+
+/** Says how two command lines differ. Paths come last, because those of temporary directories often change harmlessly. */
+function changedArguments(before: readonly string[], now: readonly string[]): string {
+  const onlyIn = (one: readonly string[], other: readonly string[]) => {
+    const known = new Set(other)
+    const all = one.filter((arg) => !known.has(arg)).sort((a, b) => Number(a.includes('/')) - Number(b.includes('/')))
+    const shown = all.slice(0, QUOTED_ARGUMENTS_MAX).map(quoted).join(', ')
+    return all.length > QUOTED_ARGUMENTS_MAX ? `${shown} and ${all.length - QUOTED_ARGUMENTS_MAX} more` : shown
+  }
+  const [gone, fresh] = [onlyIn(before, now), onlyIn(now, before)]
+  if (fresh !== '') return gone === '' ? `it now has ${fresh}` : `it now has ${fresh} instead of ${gone}`
+  if (gone !== '') return `it no longer has ${gone}`
+  const first = now.find((arg, at) => arg !== before[at]) ?? before[now.length] ?? ''
+  return `their order or number differs, from ${quoted(first)} on`
+}
+
+function quoted(arg: string): string {
+  return `\`${arg.length > QUOTED_MAX_LENGTH ? `${arg.slice(0, QUOTED_MAX_LENGTH)}…` : arg}\``
 }
 
 /** The paths of changed and added files, in the order of `now`, followed by those of removed files. */
@@ -97,11 +121,18 @@ function isSameList(before: readonly string[], now: readonly string[]): boolean 
   return before.length === now.length && before.every((item, at) => item === now[at])
 }
 
+/** Enough for a build's own directories and a few dependencies. Each job in the history may have them. */
+export const ADVICE_DIRECTORIES_MAX = 4
+
 /** What binds a result to its directories and what to do about it, in the tool's words. */
 export const isSharingAdvice = fields({
   why: text,
   remedy: text,
   /** Whether the remedy includes the lines of `hg cache share`. */
   needsRecipe: flag,
+  /** Set if the next build will have other directories. */
+  isTemporary: added(flag),
+  /** The remedy once one of these directories has turned out to be temporary. */
+  ifDeleted: added(fields({ directories: list(text, ADVICE_DIRECTORIES_MAX), remedy: text })),
 })
 export type SharingAdvice = Shaped<typeof isSharingAdvice>

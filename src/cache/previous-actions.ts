@@ -41,9 +41,10 @@ export class PreviousActions {
     const wasFound = this.#foundElsewhere.get(nameOf(step))
     this.#foundElsewhere.delete(nameOf(step))
     if ((reason.code !== 'first-time' && reason.code !== 'arguments-changed') || action.hasNoHeaders) return reason
-    const isCopy = similar !== undefined && similar.cwd !== action.cwd && withoutPaths(similar) === withoutPaths(action)
+    const isCopy =
+      similar !== undefined && isElsewhere(similar, action) && withoutPaths(similar) === withoutPaths(action)
     const advice = step.advice?.(wasFound ? 'result' : isCopy ? 'files' : 'nothing')
-    return { code: wasFound || (isCopy && advice) ? 'other-directory' : reason.code, ...(advice && { advice }) }
+    return { ...(wasFound || (isCopy && advice) ? { code: 'other-directory' } : reason), ...(advice && { advice }) }
   }
 
   /** Whether to ask the mesh if a colleague has compiled the same files. */
@@ -72,6 +73,11 @@ type Remembered = ActionFacts | (() => ActionFacts | undefined)
 
 function factsOf(remembered: Remembered | undefined): ActionFacts | undefined {
   return typeof remembered === 'function' ? remembered() : remembered
+}
+
+/** An isolated build may keep its working directory, and move only its dependencies. */
+function isElsewhere(one: ActionFacts, other: ActionFacts): boolean {
+  return one.cwd !== other.cwd || one.tree.files.some(({ path }, at) => at > 0 && path !== other.tree.files[at]?.path)
 }
 
 function nameOf({ cwd, source, output }: BuildStep): string {

@@ -55,6 +55,10 @@ const hasOutlook = fields({
   path: added(text),
   /** Whether this machine's cache holds the job's result now. Absent if that is not known. */
   isCached: added(flag),
+  /** How its arguments differ from those of the compile before it. */
+  change: added(text),
+  /** Set if it used a directory that the next build will not have. */
+  isTemporary: added(flag),
   /** Earlier versions have `cure` instead, in another form. */
   sharing: added(isSharingAdvice),
 })

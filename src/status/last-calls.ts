@@ -1,7 +1,11 @@
+import { existsSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
 import { AgingMap } from '../base/collections/aging-map.ts'
 import { ACTIONS_KNOWN_MAX } from '../base/limits/cache-limits.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
+import type { MissReason } from '../cache/miss-reason.ts'
 import type { CalledWith, JobLog, JobRecord } from '../execution/calls/job-log.ts'
+import { currentAdvice } from './current-advice.ts'
 import type { History } from './history/history.ts'
 import type { JobStatus, LastCall } from './job-listing.ts'
 
@@ -11,21 +15,34 @@ export interface LastCallsComponents {
   readonly cache: Pick<CompileCache, 'has'>
 }
 
+type RecentMiss = Pick<CalledWith, 'result' | 'cwd' | 'output'> & { readonly miss: MissReason }
+
 /** Answers `hg why`: a file's last job in the history and, for a recent miss, what the cache holds now. */
 export function lastCalls({ jobs, history, cache }: LastCallsComponents): (name: string) => Promise<LastCall | null> {
-  const misses = new AgingMap<string, Pick<CalledWith, 'result'> & Pick<LastCall, 'sharing'>>(ACTIONS_KNOWN_MAX / 2)
-  jobs.subscribe((record, { result }) => {
+  const misses = new AgingMap<string, RecentMiss>(ACTIONS_KNOWN_MAX / 2)
+  jobs.subscribe((record, { result, cwd, output }) => {
     const { miss } = record
-    if (miss !== undefined) misses.set(nameOf(record), { result, ...('advice' in miss && { sharing: miss.advice }) })
+    if (miss !== undefined) misses.set(nameOf(record), { result, cwd, output, miss })
   })
   return async (name) => {
     const ended = history.lastOf(name)
     if (ended === undefined) return null
-    const { result, sharing } = misses.get(nameOf(ended)) ?? {}
+    const recent = misses.get(nameOf(ended))
+    const result = recent?.result
     // By then, the history knows why a result was not stored.
     const again = (await result?.stored) ? history.lastOf(name) : undefined
     const job = again?.id === ended.id ? (again ?? ended) : ended
-    return { ...job, ...(result && { isCached: cache.has(result.key) }), ...(sharing && { sharing }) }
+    return { ...job, ...(result && { isCached: cache.has(result.key) }), ...(recent && outlookOf(recent)) }
+  }
+}
+
+function outlookOf({ miss, cwd, output = '' }: RecentMiss): Pick<LastCall, 'sharing' | 'change' | 'isTemporary'> {
+  const sharing = 'advice' in miss && miss.advice ? currentAdvice(miss.advice) : undefined
+  const isTemporary = sharing?.isTemporary || !existsSync(cwd) || !existsSync(dirname(resolve(cwd, output)))
+  return {
+    ...(sharing && { sharing }),
+    ...('change' in miss && { change: miss.change }),
+    ...(isTemporary && { isTemporary }),
   }
 }
 

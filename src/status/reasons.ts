@@ -26,7 +26,7 @@ const MISSES: { readonly [Code in MissReason['code']]: ReasonText } = {
   'arguments-changed': {
     brief: 'options changed',
     why: 'its options have changed',
-    remedy: 'Look for options that change with each build, such as a build number or a timestamp.',
+    remedy: 'Keep the options the same in each build. `hg why FILE` shows which have changed.',
   },
   'environment-changed': {
     brief: 'environment changed',
@@ -139,12 +139,16 @@ export function describeMiss(
 
 /** Why a job was not served from the cache, and what to expect; undefined for a cache hit or an unknown code. */
 export function missOfJob(
-  job: Pick<LastCall, 'subject' | 'miss' | 'link' | 'cache' | 'exitCode' | 'reason' | 'isCached' | 'uncached'>,
+  job: Pick<
+    LastCall,
+    'subject' | 'miss' | 'link' | 'cache' | 'exitCode' | 'reason' | 'isCached' | 'uncached' | 'change' | 'isTemporary'
+  >,
 ): ReturnType<typeof describeMiss> {
   const uncached = job.uncached && describeUncached(job.uncached)
   if (job.miss === null) return uncached ?? (job.link && job.cache === null ? UNCACHED_LINK : undefined)
-  const missed = describeMiss(job.miss, parseSubject(job.subject).tool)
-  if (missed === undefined) return undefined
+  const general = describeMiss(job.miss, parseSubject(job.subject).tool)
+  if (general === undefined) return undefined
+  const missed = job.change === undefined ? general : { why: `${general.why}: ${job.change}`, remedy: KEEP_OPTIONS }
   const { why, remedy } = missed
   if (hasFailed(job) && !job.isCached) return { why, remedy: 'It failed, so the next build will run it again.' }
   // A larger cache does not help a result that is never stored.
@@ -156,6 +160,7 @@ export function missOfJob(
   if (job.miss === 'expired' && job.isCached === false)
     return { why: 'its last result was not in the cache', remedy: MAY_MISS }
   if (remedy !== NO_ACTION || job.isCached === undefined) return missed
+  if (job.isCached && job.isTemporary) return missed // The same call will not come again.
   return { why, remedy: job.isCached ? WILL_HIT : MAY_MISS }
 }
 
@@ -178,6 +183,7 @@ export function reasonsOfJob(job: LastCall) {
 }
 
 const NO_ACTION_PREFIX = /^No action needed[.:] ?(.?)/
+const KEEP_OPTIONS = 'Only a compile with the same options can use its result.'
 const WILL_HIT = 'No action needed: the same call on the same files in this directory will be a cache hit.'
 const BY_PREPROCESSED_TEXT = 'It is cached by its preprocessed text, so each hit costs one run of the preprocessor.'
 const MAY_MISS = 'Its result is not in this machine’s cache, so the next build may run it again.'

@@ -1,6 +1,7 @@
 import type { CountedCause, LocalReason } from '../action/local-reason.ts'
 import { added, counts, fields, flag, list, nullable, number, type Shaped, text, word } from '../base/data/shape.ts'
 import { PEERS_MAX, TOOLCHAINS_MAX } from '../base/limits/limits.ts'
+import { isSharingAdvice, type SharingAdvice } from '../cache/miss-reason.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
 import { offeredLlvmMajor } from '../scheduler/peers/offered-version.ts'
 import { isLostList } from './lost-listing.ts'
@@ -137,6 +138,8 @@ export const isBuildSummary = fields({
   needsOptIn: added(flag),
   /** Whether compiles missed the cache for want of the settings of `hg cache share`. */
   needsRecipe: added(flag),
+  /** The advice for a compile that missed because of its directories. */
+  sharing: added(isSharingAdvice),
   /** The machines that were lost while the build used them. */
   lost: added(isLostList),
   /** Remote compiles, by peer name. */
@@ -262,7 +265,7 @@ export interface BuildTotals {
   readonly compilesByCause?: ReadonlyMap<CountedCause, number>
   readonly runsResults?: boolean
   readonly needsOptIn?: boolean
-  readonly needsRecipe?: boolean
+  readonly sharing?: SharingAdvice
   readonly probes: number
   readonly probesCached: number
   readonly compilesByPeer: ReadonlyMap<string, number>
@@ -304,7 +307,8 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     ...(totals.compilesByCause?.size && { localCauses }),
     ...(tooShort && { tooShort }),
     ...(noSlots && { noSlots }),
-    ...(totals.needsRecipe && { needsRecipe: true }),
+    ...(totals.sharing?.needsRecipe && { needsRecipe: true }),
+    ...(totals.sharing && { sharing: totals.sharing }),
     ...(needsOptIn && { needsOptIn }),
     byPlace: Object.fromEntries(compilesByPeer),
     localReasons: Object.fromEntries(compilesByReason),

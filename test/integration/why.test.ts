@@ -40,6 +40,28 @@ describe('`hg why`', () => {
     assert.match(await why('third', 'rm a.c'), /Found by name: .*\/first\/a\.c/)
   })
 
+  test('shows the argument that changed', async () => {
+    assert.match(await why('changed', 'gcc -DN=1 -c a.c; gcc -DN=2 -c a.c'), /it now has `-DN=2` instead of `-DN=1`/)
+  })
+
+  test('gives advice that can be followed after the build has deleted its directory', async () => {
+    const install = (options: string, variables = '') =>
+      `for _ in 1 2; do d=$(mktemp -d -p "$PWD"); cp a.c $d/t.c; (cd $d; ${variables} gcc ${options} -c t.c); ${HG} cache flush; rm -r $d; done`
+    const said = await why('deleted', install('-g'), 't.c')
+    const ofBuild = await runCommand([HG, 'why', '--json'], { cwd: join(bench.folder, 'deleted'), env: bench.gridEnv })
+    for (const text of [said, ofBuild.stdout]) {
+      assert.match(text, /--shared-debug-info/)
+      assert.doesNotMatch(text, /cache\s+share/)
+    }
+    assert.match(await why('deleted', install('-g', 'HG_DEBUG_INFO=shared'), 't.c'), /had the result/)
+    assert.match(await why('deleted', install('-flto'), 't.c'), /`-flto` may record.*\n.*only fixed ones help/)
+  })
+
+  test('promises no hit for a call that will not come again', async () => {
+    const said = await why('once', `mkdir work; gcc -O3 -c a.c -o work/a.o; ${HG} cache flush; rm -r work`)
+    assert.match(said, /has not seen this compile.*\n +No action needed\.\n/)
+  })
+
   test('promises no hit once the result is gone', async () => {
     assert.match(await why('cleared', 'gcc -O2 -c a.c'), /will be a cache hit/)
     await bench.forget()

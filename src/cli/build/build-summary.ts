@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ifThere } from '../../base/files/if-there.ts'
 import { NODE_STOPPED } from '../../base/launcher/launcher-constants.ts'
+import { currentAdvice } from '../../status/current-advice.ts'
 import { countedReason, splitByCause } from '../../status/reasons.ts'
 import { type BuildSummary, isBuildSummary, isNodeStatus } from '../../status/snapshot.ts'
 import { isUnreachedList } from '../../status/unreached.ts'
@@ -90,7 +91,9 @@ export async function printSummary(
   const bypassed = counts?.compiles === 0 && !counts.linksCached && !counts.probes ? findMissed() : undefined
   if (counts === undefined) report(NODE_STOPPED)
   else report(bypassed ?? summaryLine(counts, ms))
-  if (counts?.needsRecipe)
+  const sharing = counts?.sharing && currentAdvice(counts.sharing)
+  if (sharing?.isTemporary) report(`the same files were already compiled in other directories. ${sharing.remedy}`)
+  else if (counts?.needsRecipe)
     report(
       'the same files were already compiled in other directories; `hg cache share` shows how to reuse such results',
     )

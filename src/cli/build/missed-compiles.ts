@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { basename, isAbsolute, join, relative, resolve } from 'node:path'
+import { globSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { ifThere } from '../../base/files/if-there.ts'
 import type { RoutedBuild } from '../wrappers/build-environment.ts'
 import { buildFolders } from '../wrappers/cmake-launcher.ts'
@@ -26,6 +26,7 @@ export function missedCompiles(build: MissedCompilesInit): string | undefined {
   for (const folder of buildFolders(words, cwd).toReversed()) {
     const object = findNewFile(folder, /\.(?:o|obj)$/, build)
     if (object === undefined) continue
+    if (isBehindOtherCache(object, folder, build)) return undefined
     const { compiler, remedy, hasOtherCache } = readSetup(folder)
     if (hasOtherCache || (compiler !== undefined && OTHER_CACHE.test(realName(compiler)))) return undefined
     return !catchesPaths && compiler !== undefined && isAbsolute(compiler) && isCompilerName(realName(compiler))
@@ -33,6 +34,20 @@ export function missedCompiles(build: MissedCompilesInit): string | undefined {
       : `this build wrote ${JSON.stringify(relative(cwd, object))} without the mesh; if gcc or clang compiled that, ${remedy}`
   }
   return undefined
+}
+
+/** PyTorch and Meson put ccache or sccache in front by themselves, and any script may. */
+function isBehindOtherCache(object: string, top: string, { env, begunAt }: MissedCompilesInit): boolean {
+  for (let path = object; path.length > top.length; path = dirname(path))
+    if (OTHER_CACHE.test(textOf(join(dirname(path), 'build.ninja')) ?? '')) return true
+  const { CCACHE_DIR, XDG_CACHE_HOME, HOME } = env
+  const inHome = ['.ccache', '.cache/ccache', 'Library/Caches/ccache'].map((name) => HOME && join(HOME, name))
+  const caches = CCACHE_DIR ? [CCACHE_DIR] : [XDG_CACHE_HOME && join(XDG_CACHE_HOME, 'ccache'), ...inHome]
+  // ccache counts each call in one of these files.
+  const counters = caches.flatMap((cwd) =>
+    cwd ? globSync('{?,?/?}/stats', { cwd }).map((name) => join(cwd, name)) : [],
+  )
+  return counters.some((path) => (ifThere(() => statSync(path).mtimeMs) ?? 0) >= begunAt)
 }
 
 /** cargo's own dependency files are rewritten in every build, so only libraries and metadata show a compile. */

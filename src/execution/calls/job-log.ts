@@ -2,7 +2,7 @@ import { type CountedCause, countedCause, type LocalReason } from '../../action/
 import { printable } from '../../base/data/printable.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
 import type { ActionKey } from '../../cache/digest.ts'
-import type { MissReason } from '../../cache/miss-reason.ts'
+import type { MissReason, SharingAdvice } from '../../cache/miss-reason.ts'
 import type { ReasonWithCause, Uncached } from '../../cache/uncached.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
@@ -156,7 +156,8 @@ export interface JobTotals {
   serialLtoMs?: number
   /** Whether a call stayed local only because the setting `compatible` is off. */
   needsOptIn?: boolean
-  needsRecipe?: boolean
+  /** For the last compile that missed because of its directories, if that can be helped. */
+  sharing?: SharingAdvice
   runsResults?: boolean
   /** The part of `cached` that launchers have served by themselves. */
   repeated?: number
@@ -327,7 +328,8 @@ function count(
   totals.calls += 1
   totals.waitedMs[place.at] += phases.callMs ?? phases.totalMs
   if (miss !== undefined) increment(totals.byMiss, miss.code)
-  if (miss?.code === 'other-directory' && miss.advice?.needsRecipe) totals.needsRecipe = true
+  if (miss?.code === 'other-directory' && (miss.advice?.needsRecipe || miss.advice?.isTemporary))
+    totals.sharing = miss.advice
   if (compile) totals.compiles += 1
   if (compile && phases.callMs !== undefined) totals.startedEarly = (totals.startedEarly ?? 0) + 1
   if (probe) totals.probes += 1

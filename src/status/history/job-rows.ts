@@ -4,6 +4,7 @@ import { ifThere } from '../../base/files/if-there.ts'
 import type { Row } from '../../base/state/tables.ts'
 import { isSharingAdvice } from '../../cache/miss-reason.ts'
 import { isReasonWithCause } from '../../cache/uncached.ts'
+import { currentAdvice } from '../current-advice.ts'
 import type { RecordedCall } from '../explanation/recorded-build.ts'
 import type { JobStatus } from '../job-listing.ts'
 
@@ -46,11 +47,12 @@ export function numberOrNull(value: SQLOutputValue | undefined): number | null {
 
 /** Adds the columns that only the explanation of a build needs. */
 export function toRecordedCall(job: JobStatus, { asked_at, ran_at, cure }: Row): RecordedCall {
+  const advice = fromJson(cure, isSharingAdvice)
   return {
     ...job,
     askedAt: numberOrNull(asked_at) ?? job.startedAt,
     ranAt: numberOrNull(ran_at),
-    sharing: fromJson(cure, isSharingAdvice),
+    sharing: advice && currentAdvice(advice),
   }
 }
 

@@ -120,9 +120,6 @@ export const CC_REASONS = {
   },
   noTree: NO_TREE_REASONS,
   misses: {
-    'arguments-changed': {
-      remedy: 'Look for options that change with each build, such as -DBUILD_ID=… or a timestamp.',
-    },
     'environment-changed': {
       remedy: 'Keep variables such as CPATH, LANG and SOURCE_DATE_EPOCH the same in each build.',
     },

@@ -18,7 +18,16 @@ const ROWS: readonly (readonly [what: string, now: ActionDescription, reason: Mi
     { code: 'compiler-changed' },
   ],
   ['its name', { ...ACTION, compiler: '/usr/bin/g++' }, { code: 'compiler-changed' }],
-  ['an argument', { ...ACTION, args: [...ACTION.args, '-g'] }, { code: 'arguments-changed' }],
+  [
+    'an argument',
+    { ...ACTION, args: [...ACTION.args, '-g'] },
+    { code: 'arguments-changed', change: 'it now has `-g`' },
+  ],
+  [
+    'the order of arguments',
+    { ...ACTION, args: ACTION.args.toReversed() },
+    { code: 'arguments-changed', change: 'their order or number differs, from `main.o` on' },
+  ],
   ['the locale', { ...ACTION, env: ['LANG=de', 'LC_ALL=C'] }, { code: 'environment-changed' }],
   ['the order of variables', { ...ACTION, env: ACTION.env.toReversed() }, { code: 'expired' }],
   ['the source', withFiles(treeFile('/p/main.c', 'x'), a, b), { code: 'source-changed' }],
@@ -31,7 +40,11 @@ const ROWS: readonly (readonly [what: string, now: ActionDescription, reason: Mi
   ],
   ['the date', { ...ACTION, date: '2030-01-01' }, { code: 'date-changed' }],
   ['a link', { ...ACTION, tree: { ...ACTION.tree, links: [] } }, { code: 'paths-changed' }],
-  ['source and arguments', { ...withFiles(treeFile('/p/main.c', 'x')), args: [] }, { code: 'arguments-changed' }],
+  [
+    'source and arguments',
+    { ...withFiles(treeFile('/p/main.c', 'x')), args: [] },
+    { code: 'arguments-changed', change: 'it no longer has `-O2`, `-c`, `main.c` and 2 more' },
+  ],
 ]
 
 for (const [what, now, reason] of ROWS) {

@@ -1,12 +1,13 @@
 import { posix } from 'node:path'
 import { isInstalled } from '../../../action/shown-paths.ts'
 import { isBelow } from '../../../base/paths/is-below.ts'
-import type { SharingAdvice } from '../../../cache/miss-reason.ts'
+import { ADVICE_DIRECTORIES_MAX, type SharingAdvice } from '../../../cache/miss-reason.ts'
 import type { FoundElsewhere } from '../../../cache/previous-actions.ts'
 import { FAMILIES } from '../families/families.ts'
 import { type DirectoryFacts, hasDebugInfo, mappedFolders, namesFiles } from '../keys/movable.ts'
 import type { SharingObstacle } from '../keys/movable-directories.ts'
 import { hasUnmappedFunctionNames, isProved, mappedNames } from '../keys/prefix-maps.ts'
+import { isTemporary } from '../keys/temporary-directories.ts'
 import { definedMacro } from '../keys/unused-macros.ts'
 
 /** All that keeps other checkouts from sharing a compile's result, and what to do. `root` is the directory that its key omits. */
@@ -42,8 +43,24 @@ export function sharingAdvice(
   ]
   if (advice.length === 0) return undefined
   const hasRemedy = advice.every(({ remedy }) => remedy !== SAME_PATHS)
+  const why = distinct(advice.map((each) => each.why)).join('; ')
+  // Only the preprocessor can tell whether `__FILE__` will be the next obstacle.
+  const isOfDebugInfo =
+    found !== 'result' &&
+    !compileFacts.sharesDebugInfo &&
+    advice.length === unmapped.length &&
+    obstacles.some(({ cause }) => cause === 'debug-info')
+  const remedy = isOfDebugInfo ? SHARE_DEBUG_INFO : FIXED_DIRECTORIES
+  const { cwd, outputs } = compileFacts
+  const bound = obstacles.flatMap(({ directory }) => directory ?? [cwd, ...outputs, ...unmappedArguments(compileFacts)])
+  if ([cwd, ...bound].some(isTemporary)) return { why, remedy, needsRecipe: false, isTemporary: true }
+  // These hold inputs, so they exist now.
+  const read = obstacles.flatMap(
+    ({ cause, directory }) => ((cause === 'debug-info' || cause === 'file-macro') && directory) || [],
+  )
   return {
-    why: distinct(advice.map(({ why }) => why)).join('; '),
+    why,
+    ifDeleted: { directories: distinct([cwd, ...read]).slice(0, ADVICE_DIRECTORIES_MAX), remedy },
     remedy: hasRemedy ? distinct(advice.map(({ remedy }) => remedy)).join(' ') : SAME_PATHS,
     needsRecipe: needsMaps && hasRemedy,
   }
@@ -53,6 +70,11 @@ type Advice = Pick<SharingAdvice, 'why' | 'remedy'>
 
 const ADD_MAPS =
   'Run `hg cache share` in the build directory, with `--dependency DIR` for any of these paths outside the project. It prints the prefix maps for your build, and the settings that your debugger then needs.'
+// A package manager chooses the options and the paths, so its user can neither drop the former nor map the latter.
+const SHARE_DEBUG_INFO =
+  'The build uses temporary directories. Builds with `hgbuild --shared-debug-info` accept each other’s paths in debug information.'
+const FIXED_DIRECTORIES =
+  'The build uses temporary directories, and only fixed ones help: build from unpacked sources, and give pip or uv `--no-build-isolation`.'
 const SAME_PATHS = 'No option helps with that: use the same paths on every machine.'
 
 /** The obstacles that prefix maps remove. */

@@ -41,11 +41,6 @@ export class QueryCache<T> {
     return this.#entries.get(key)?.last
   }
 
-  /** The last answers, most recently used first. */
-  answers(): readonly T[] {
-    return [...this.#entries.values()].flatMap(({ last }) => (last === undefined ? [] : [last]))
-  }
-
   async #ask(key: string, ask: () => Promise<T>): Promise<T> {
     const entry: Entry<T> = { askedAt: this.#clock.now(), last: this.last(key), pending: ask() }
     this.#entries.set(key, entry)

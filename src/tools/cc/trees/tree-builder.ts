@@ -244,14 +244,14 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
             known ? this.build(invocation, context) : first.built,
           )
         const needsCompiler = first.built.kind === 'unfit' && first.built.why === 'computed-include'
-        if (!needsCompiler || context.frontend !== undefined) return this.#remember(firstKey, first)
+        if (!needsCompiler || context.frontend !== undefined) return this.#remember(firstKey, first, context)
         return this.#askCompiler(key, invocation, context, query, asked).then((built) => built ?? first.built)
       })
     })
   }
 
-  #remember(key: string, { built, examined }: Found): BuiltTree {
-    if (examined !== undefined) this.#remembered.remember(key, examined, built)
+  #remember(key: string, { built, examined }: Found, { linked }: TreeContext): BuiltTree {
+    if (examined !== undefined && !linked) this.#remembered.remember(key, examined, built)
     return built
   }
 
@@ -275,7 +275,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     if (built.kind === 'unfit' || !examined?.files.every(({ stat }) => stat && isUnchangedSince(stat, began)))
       return built
     this.#components.reports?.set(key, { includes: reported, digest: reportDigest(built.tree) })
-    return this.#remember(key, found)
+    return this.#remember(key, found, context)
   }
 
   async #learnSource(precompiled: FileEntry, { sourceOfPrecompiled }: TreeContext): Promise<boolean> {

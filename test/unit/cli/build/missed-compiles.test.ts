@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { after, suite, test } from 'node:test'
 import { missedCompiles } from '../../../../src/cli/build/missed-compiles.ts'
 
@@ -17,6 +17,7 @@ function said(file: string, text: string, objectMadeAt = 101, state = 'state'): 
   const tree = mkdtempSync(join(scratch, 'tree-'))
   mkdirSync(join(tree, 'sub'))
   symlinkSync('sub', join(tree, 'link'))
+  mkdirSync(dirname(join(tree, file)), { recursive: true })
   writeFileSync(join(tree, file), text)
   writeFileSync(join(tree, 'sub/one.o'), '')
   utimesSync(join(tree, 'sub/one.o'), objectMadeAt, objectMadeAt)
@@ -24,7 +25,7 @@ function said(file: string, text: string, objectMadeAt = 101, state = 'state'): 
     words: ['make', '-C', tree],
     cwd: join(scratch, 'masked'),
     stateDirectory: join(tree, state),
-    env: {},
+    env: { HOME: tree },
     catchesPaths: false,
     begunAt: 100_000,
     durationMs: 2000,
@@ -55,6 +56,8 @@ suite('a build that made objects past the mesh', () => {
   })
 
   for (const [why, file, text] of [
+    ['ccache in PyTorch’s build file', 'sub/build.ninja', 'cxx = ccache c++\n'],
+    ['a call that ccache has counted', '.ccache/a/b/stats', '1\n'],
     ['ccache in the makefile', 'Makefile', 'CC = ccache gcc\n'],
     [
       'ccache before it',
