@@ -13,6 +13,7 @@ import type { Preprocess } from './file-macro-check.ts'
 import { layoutLookups } from './layout-lookups.ts'
 import type { DirectoryFacts } from './movable.ts'
 import { formAt, locationOf } from './project-location.ts'
+import { isTemporary } from './temporary-directories.ts'
 import { formWithout } from './test-results.ts'
 
 /** The identity of an action that has one key. */
@@ -74,7 +75,7 @@ export function compileIdentity(description: ActionDescription, keys: CompileKey
 /** Version 0.1.0 put the working directory and the locale into every key, and later ones kept the directory for more compiles. */
 function* oldLookups(description: ActionDescription, callEnv: CompileKeys['env']): Iterable<Lookup> {
   const { root, env, randomNames } = description
-  if (randomNames?.length) return
+  if (randomNames?.length || isTemporary(description.cwd)) return
   const withLocale = shippedWithLocale(env, callEnv)
   const oldLookup = (oldEnv: typeof env) => ({
     ...identityOf({ ...description, root: undefined, env: oldEnv }),

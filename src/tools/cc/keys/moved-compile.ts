@@ -1,3 +1,4 @@
+import { lazy } from '../../../base/collections/memoize.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { loaded } from '../../../base/data/content.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
@@ -45,8 +46,9 @@ export function movedCompile(
     const parts = [bytes, ...hidden].map(asBuffer)
     const holds = (text: string | Buffer) => parts.some((part) => part.includes(text))
     if (move.checksums?.some((checksum) => holds(Buffer.from(checksum, 'hex')))) return undefined
+    const sections = lazy(() => debugSections(asBuffer(bytes)))
     const found = spellings.filter((text) =>
-      move.sharesDebugInfo ? namesOutsideDebugInfo(asBuffer(bytes), text) : holds(text),
+      move.sharesDebugInfo ? namesOutsideDebugInfo(asBuffer(bytes), text, sections) : holds(text),
     )
     if (found.length === 0) continue
     if (name === object || bytes.includes(0)) {
@@ -118,12 +120,14 @@ const COLOURS = '(?:\u001b\\[[\\d;]*[mK])*'
 const NAMED_FIRST = new RegExp(`^(${COLOURS}(?:In file included from | {2,}from )?${COLOURS})(/[^:\\n\u001b]*)`, 'gm')
 
 /** Whether `name` occurs in an object outside its debug sections. */
-export function namesOutsideDebugInfo(object: Buffer, name: string): boolean {
-  let sections: readonly Uint8Array[] | undefined
+export function namesOutsideDebugInfo(
+  object: Buffer,
+  name: string,
+  sections = lazy(() => debugSections(object)),
+): boolean {
   for (let at = object.indexOf(name); at !== -1; at = object.indexOf(name, at + 1)) {
-    sections ??= debugSections(object)
     const offset = object.byteOffset + at
-    if (!sections.some((bytes) => offset >= bytes.byteOffset && offset < bytes.byteOffset + bytes.length)) return true
+    if (!sections().some((bytes) => offset >= bytes.byteOffset && offset < bytes.byteOffset + bytes.length)) return true
   }
   return false
 }

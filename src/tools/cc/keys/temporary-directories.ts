@@ -6,10 +6,27 @@ const NAMES: Readonly<Record<string, RegExp>> = {
   R: /\/(?:Rtmp|R\.INSTALL)\w{6}/,
   go: /\/go-build\d+(?:\/|$)/,
   cargo: /\/cargo-install\w{6}(?:\/|$)/,
-  Conan: /\/p\/b\/\w+[\da-f]{13}(?:\/|$)/,
+  // Its finished packages, in `p` beside this `b`, stay.
+  Conan: /\/p\/b\/\w+[\da-f]{13}\/b(?:\/|$)/,
+}
+const ANY_NAME = new RegExp(
+  Object.values(NAMES)
+    .map(({ source }) => source)
+    .join('|'),
+)
+
+/** Whether the next build will surely have this directory elsewhere. That only decides which work is worth doing. */
+export function isTemporary(directory: string): boolean {
+  return ANY_NAME.test(directory)
 }
 
-/** Whether the next build will surely have this directory elsewhere. That only decides which work is done in advance. */
-export function isTemporary(directory: string): boolean {
-  return Object.values(NAMES).some((name) => name.test(directory))
+/** Whether no other build will make the very same call. */
+export function usesTemporaryDirectory({
+  cwd,
+  args,
+}: {
+  readonly cwd: string
+  readonly args: readonly string[]
+}): boolean {
+  return isTemporary(cwd) || args.some(isTemporary)
 }

@@ -4,6 +4,7 @@ import type { Action, Policy, RemotePlan } from '../../../contract/action.ts'
 import type { Planned, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import { printed } from '../../../execution/remote/remote-result.ts'
+import { noting } from '../../../inputs/dependencies.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { relevantEnvironment, withOwnLocale } from '../calls/environment.ts'
@@ -15,6 +16,7 @@ import type { CcComponents } from '../components.ts'
 import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
 import { FAMILIES } from '../families/families.ts'
 import { exchangesInterfaces, importsModules } from '../includes/module-inputs.ts'
+import { usesTemporaryDirectory } from '../keys/temporary-directories.ts'
 import { isExact } from '../preprocessed/preprocess.ts'
 import type { Decision } from '../toolchain/driver-decisions.ts'
 import { ltoCompilerFor, programsFor } from '../toolchain/needed-programs.ts'
@@ -36,6 +38,7 @@ export async function planCompile(
 ): Promise<Planned | Untouched> {
   const { hello, options } = call
   const { source, output, mode } = invocation
+  if (usesTemporaryDirectory(hello)) noting()?.addObstacle('no other build will have its directories')
   const reader = readerOf(components, call, toolchain, invocation.args)
   const compile = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })
   // A build writes a compile's inputs before it calls the compiler, so any check since then has seen them.
