@@ -125,12 +125,16 @@ __attribute__((destructor)) static void end(void) {
   if (!finds_plugins) dl_iterate_phdr(report_library, NULL);
 }
 
-EXPORTED char *getenv(const char *name) {
+static char *reported_value(const char *name, uintptr_t caller) {
   /* The constructors of other libraries run before this one's. */
   bool is_early = !is_loaded && value_of(PLUGIN_TRAPS_VARIABLE) != NULL;
-  report("variable", is_early ? "" : place_of(CALLER).name, name);
+  report("variable", is_early ? "" : place_of(caller).name, name);
   return value_of(name);
 }
+
+EXPORTED char *getenv(const char *name) { return reported_value(name, CALLER); }
+/* It differs only in privileged programs, which load no such library as this. */
+EXPORTED char *secure_getenv(const char *name) { return reported_value(name, CALLER); }
 
 /* gcc and clang call this to expand `__DATE__`, `__TIME__` and `__TIMESTAMP__`, and the GNU assembler to date a listing. */
 EXPORTED struct tm *localtime(const time_t *seconds) {

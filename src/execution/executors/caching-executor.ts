@@ -214,7 +214,7 @@ function saverOf(
     if (stored === undefined) return UNPROVEN
     const { cache, cacheRules, privacy } = components
     // The run may have shown more inputs, and other keys.
-    const isPrivate = job.policy.cache?.isPrivate || privacy.ofJob(job) !== undefined
+    const isPrivate = stored.isPrivate || job.policy.cache?.isPrivate || privacy.ofJob(job) !== undefined
     const result = isPrivate ? { ...stored, isPrivate } : stored
     const manifest = alternative ? undefined : own.manifest?.(result)
     if (!isPrivate && (produced.identity || manifest)) privacy.noteResults([key, manifest?.key ?? []].flat(), job)

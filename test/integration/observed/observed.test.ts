@@ -55,6 +55,14 @@ suite('in an open mesh, a compile with an unlisted option', { skip }, () => {
     })
   }
 
+  test('hits after a fresh checkout, also through `..` and with a symlink to the output directory', async () => {
+    const [at, command] = [project(), `gcc ${UNLISTED} -c first/../a.c -o out/a.o`]
+    await at.shell('mkdir real; ln -s real out')
+    await at.expect(command, 'local')
+    await at.shell('touch -d 2001-01-01 a.c second/sub/value.h')
+    await at.expect(command, 'cache')
+  })
+
   test('depends on a file that only the option names', async () => {
     const at = project({ 'a.c': '__asm__(".include \\"data.s\\"");\n' })
     for (const byte of [1, 2]) {
@@ -113,7 +121,7 @@ suite('in an open mesh, a compile with an unlisted option', { skip }, () => {
         at.write('plugin.c', `${includes}${entries} __attribute__((constructor)) static void run(void) { ${body} }`)
         return at.shell('gcc -shared -fPIC plugin.c -o plugin.so')
       }
-      await plugin('fputs(getenv("TERM"), stderr);')
+      await plugin('char *secure_getenv(const char *); fputs(secure_getenv("TERM"), stderr);')
       for (const TERM of ['one', 'two']) await at.expect(command, 'local cache', { env: { TERM } })
       await plugin('if (isatty(2)) fputs("a terminal\\n", stderr);')
       await at.expect(command, 'local cache')
@@ -160,6 +168,16 @@ suite('with a mesh key, a compile with an unlisted option', { skip }, () => {
       await at.expect(`${command} b.c`, 'local cache')
     })
   }
+
+  test('does not take a result for which the worker lacked a whole search directory', async () => {
+    const at = project({
+      'over/x.h': '',
+      'b.c': 'int has[] = {0\n#if __has_include(<x.h>) || __has_include("over/y.h")\n, 1\n#endif\n};\n',
+    })
+    const command = 'clang --include-prefix=./ --include-with-prefix-before=over -Isecond -c'
+    await at.expect(`${command} a.c`, 'local')
+    await at.expect(`${command} b.c`, 'local cache')
+  })
 
   test('stays local if it reads a further file, or asks the processor', async () => {
     const at = project({ 'more.h': 'int more;\n', 'more.rsp': '-include more.h\n' })

@@ -53,8 +53,11 @@ export class Baselines {
   }
 
   async #stateOf(command: ObservedCommand, { accesses }: Observation): Promise<string> {
-    const pass = this.#components.table.passes.begin()
-    return JSON.stringify(await stateOfInputs(this.#components, command, listedPaths(command, accesses), pass))
+    const { table } = this.#components
+    const pass = table.passes.begin()
+    return JSON.stringify(
+      await stateOfInputs(this.#components, command, listedPaths(table, command, accesses, pass), pass),
+    )
   }
 
   async #observe(command: ObservedCommand, args: readonly string[]): Promise<Observation | Uncached> {

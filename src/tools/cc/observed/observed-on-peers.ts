@@ -1,6 +1,7 @@
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { bytesOf } from '../../../base/data/content.ts'
 import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { inFolder } from '../../../base/paths/file-name.ts'
 import { isProcessPath } from '../../../base/paths/process-path.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { Accepted, DiagnosticsReader, RemotePlan } from '../../../contract/action.ts'
@@ -178,7 +179,7 @@ async function confirmed(
   if (!seen?.isComplete) return 'extra-input'
   const inputs = inputAccesses(seen, observed.command)
   if ('reason' in inputs) return exitCode === 0 ? 'extra-output' : 'remote-failed'
-  const accesses = withOmittedDirectories(table, tree, inputs)
+  const accesses = withOmittedDirectories(table, tree, inFolder(tree.request.cwd, observed.command.source), inputs)
   const stranger = firstBeyondTree(table, tree, accesses)
   if (stranger !== undefined) {
     log.info('a peer’s compiler found something else at a path', { path: stranger.path })

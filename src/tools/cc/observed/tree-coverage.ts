@@ -1,8 +1,7 @@
 import { isBelow } from '../../../base/paths/is-below.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { Access } from '../../../observer/observer-log.ts'
-import { realPathFinder } from '../../shared/observed/observed-key.ts'
-import { entryAt, foundAt } from '../../shared/observed/observed-paths.ts'
+import { entryAt, foundAt, realPathFinder } from '../../shared/observed/observed-paths.ts'
 import type { PackedTree } from '../plans/tree-packer.ts'
 
 /** The first access that a worker's copy of the tree would not answer as this machine does. */
@@ -30,10 +29,14 @@ export function firstBeyondTree(
 export function withOmittedDirectories(
   table: PathTable,
   tree: PackedTree,
+  source: string,
   accesses: readonly Access[],
 ): readonly Access[] {
   const pass = table.passes.begin()
-  return accesses.flatMap((access) => {
+  // A search directory that is missing at the start is dropped, whatever the scanner may have looked for in it.
+  const begun = accesses.findIndex(({ kind, path }) => kind === 'open' && path === source)
+  return accesses.flatMap((access, at) => {
+    if (begun < 0 || at < begun) return access
     if (access.kind !== 'look-up' || access.found !== 'nothing' || foundAt(table, access.path, pass) !== 'folder')
       return access
     const directory = table.realPath(access.path) ?? access.path

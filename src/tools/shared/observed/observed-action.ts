@@ -1,4 +1,6 @@
 import { dirname } from 'node:path'
+import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { oncePerObject } from '../../../base/collections/memoize.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { bytesOf } from '../../../base/data/content.ts'
 import { ACTION_PRINTED_MAX_BYTES } from '../../../base/limits/cache-limits.ts'
@@ -10,7 +12,7 @@ import { findManifest } from '../../../cache/manifests.ts'
 import { NOT_SHARED } from '../../../cache/sharing.ts'
 import { type Uncached, uncachedFor } from '../../../cache/uncached.ts'
 import { noting } from '../../../inputs/dependencies.ts'
-import { type Fact, LARGE_SCAN_MIN_BYTES } from '../../../inputs/path-table.ts'
+import { type Fact, LARGE_SCAN_MIN_BYTES, type PathTable } from '../../../inputs/path-table.ts'
 import { type Access, isOfKernel, type ObserverLog } from '../../../observer/observer-log.ts'
 import {
   followLists,
@@ -73,7 +75,12 @@ export class ObservedAction {
   watchInputs(): void {
     const { call, source, outputs, directories } = this.command
     const files = [source, ...outputs, ...namesAmong(this.looked.inputs, 'file')]
-    const watched = new Set(['.', ...directories, ...files.map((path) => dirname(path))])
+    const watched = new Set([
+      '.',
+      ...directories,
+      ...busyDirectories(this.#components.table).values(),
+      ...files.map((path) => dirname(path)),
+    ])
     this.#check.watch({
       files: [],
       probed: pathsIn(
@@ -115,7 +122,7 @@ export class ObservedAction {
     const changed = accesses.find(({ found, path }) => found !== foundAt(table, path, pass))
     if (changed !== undefined) return { reason: 'changed', cause: changed.path }
 
-    const paths = listedPaths(this.command, accesses)
+    const paths = listedPaths(table, this.command, accesses, pass)
     const files = namesAmong(paths, 'file')
     const timed = seesTimes || files.some((path) => this.#comparesTimes(path, pass)) ? files : []
     const needed = new Set<ListedInput>([...paths, ...variables, ...timed.map((path) => `times:${path}` as const)])
@@ -136,6 +143,7 @@ export class ObservedAction {
       ),
       examined: pathsIn(call.hello.cwd, namesAmong(paths, 'names')),
     })
+    if (doubt?.path && table.typeOf(doubt.path) === 'folder') busyDirectories(table).set(doubt.path, doubt.path)
     return uncachedFor(doubt) ?? key
   }
 
@@ -149,6 +157,10 @@ export class ObservedAction {
     return isLarge || table.fact(entry, COMPARES_TIMES) !== false
   }
 }
+
+/** Directories of generated headers, to which a build writes all the time. Only watching them proves that they stay in place. */
+const busyDirectories = oncePerObject((_table: PathTable) => new AgingMap<string, string>(BUSY_DIRECTORIES_MAX / 2))
+const BUSY_DIRECTORIES_MAX = 256
 
 /** The start of a precompiled header or module, which records the times of its sources. */
 const PRECOMPILED = /^(?:CPCH|gpch)/

@@ -17,7 +17,7 @@ export const TERMINAL_QUERY = 'isatty'
 /** The imports whose answers take no system call, or only one that compilers make anyway. `dlsym` leads to any of them. */
 const UNOBSERVABLE = `time clock times ftime gettimeofday clock_gettime timespec_get getrusage sysinfo uname gethostname
   getpid getppid gettid getuid geteuid getgid getegid getrlimit getrlimit64 sched_getcpu sched_getaffinity
-  getrandom getentropy arc4random arc4random_buf arc4random_uniform environ __environ secure_getenv dlsym dlvsym
+  getrandom getentropy arc4random arc4random_buf arc4random_uniform environ __environ dlsym dlvsym
   _ZNSt6chrono3_V212system_clock3nowEv _ZNSt6chrono3_V212steady_clock3nowEv _ZNSt13random_device9_M_getvalEv
   _ZNSt3__16chrono12system_clock3nowEv _ZNSt3__16chrono12steady_clock3nowEv _ZNSt3__113random_deviceclEv
   _ZN4llvm3sys7Process15GetRandomNumberEv _ZN4llvm3sys7Process12getProcessIdEv _ZN4llvm10TimeRecord14getCurrentTimeEb`

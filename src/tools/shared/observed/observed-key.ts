@@ -4,13 +4,11 @@ import { getOrInsert } from '../../../base/collections/memoize.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { type ActionKey, encodeList } from '../../../cache/digest.ts'
-import type { FileEntry } from '../../../inputs/entries.ts'
-import type { PathTable } from '../../../inputs/path-table.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
 import { findInPath } from '../../../toolchain/toolchain-driver.ts'
 import { kindAndName, type ListedInput, type ListedKey, namesAmong } from '../input-lists.ts'
 import type { ObservedCommand, ObservingComponents } from './observed-command.ts'
-import { entryAt } from './observed-paths.ts'
+import { entryAt, realPathFinder } from './observed-paths.ts'
 
 /** Change it when the rules for inputs change. */
 const ENCODING = 'hybridgrid observed action 1'
@@ -90,14 +88,4 @@ export async function stateOfInputs(
     else states.push(stat)
   }
   return { files, pathStates: sha256(JSON.stringify(states)) }
-}
-
-/** Resolves the paths of many files, and each of their directories only once. */
-export function realPathFinder(table: PathTable): (entry: FileEntry) => string {
-  const directories = new Map<string, string>()
-  const resolve = (path: string) => getOrInsert(directories, path, () => table.realPath(path) ?? path)
-  return ({ path, folder, name, stat }) =>
-    stat === undefined || stat.link !== undefined || folder.path === '/'
-      ? resolve(path)
-      : `${resolve(folder.path)}/${name}`
 }

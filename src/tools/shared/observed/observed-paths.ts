@@ -1,9 +1,11 @@
 import { posix } from 'node:path'
 import { isAtOrBelow } from '../../../action/shown-paths.ts'
-import { folderOf, inFolder, NULL_DEVICE } from '../../../base/paths/file-name.ts'
+import { getOrInsert } from '../../../base/collections/memoize.ts'
+import { baseName, folderOf, inFolder, NULL_DEVICE } from '../../../base/paths/file-name.ts'
 import type { Uncached } from '../../../cache/uncached.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
+import { disk } from '../../../inputs/reads.ts'
 import { type Access, hasPath, isOfKernel, type ObserverLog } from '../../../observer/observer-log.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
 import type { ListedInput } from '../input-lists.ts'
@@ -21,7 +23,9 @@ export function inputAccesses(
   { accesses, remaining }: Pick<ObserverLog, 'accesses' | 'remaining'>,
   { call, outputs: names, drawsSeed }: Pick<ObservedCommand, 'call' | 'outputs' | 'drawsSeed'>,
 ): readonly Access[] | Uncached {
-  const outputs = new Set(names.map((name) => posix.normalize(inFolder(call.hello.cwd, name))))
+  // gcc also looks at the real paths of its files.
+  const spellings = (path: string) => [posix.normalize(path), `${disk.realPath(folderOf(path))}/${baseName(path)}`]
+  const outputs = new Set(names.flatMap((name) => spellings(inFolder(call.hello.cwd, name))))
   const writes = ({ kind, found }: Access) => kind === 'write' || (kind === 'make-folder' && found === 'nothing')
   const made = new Set<string>()
   const existing = new Set(accesses.flatMap(({ found, path }) => (found === 'nothing' ? [] : path)))
@@ -60,10 +64,12 @@ export function foundAt(table: PathTable, path: string, pass: number): Access['f
   return state === 'file' || state === 'folder' ? state : 'nothing'
 }
 
-/** Lists the inputs that these accesses show. A file that was never opened counts by its size and time. */
+/** Lists the inputs that these accesses show. A file that was never opened, under any name, counts by its size and time. */
 export function listedPaths(
+  table: PathTable,
   { call }: Pick<ObservedCommand, 'call'>,
   accesses: readonly Access[],
+  pass: number,
 ): readonly ListedInput[] {
   const { compiler, args, cwd } = call.hello
   // A directory that the command names may be searched even if PATH lacks it.
@@ -72,17 +78,31 @@ export function listedPaths(
   const onlyInPath = new Set(searched.filter((directory) => !directory.startsWith(cwd) && !command.includes(directory)))
   const temporary = ['TMPDIR', 'TMP', 'TEMP'].map((name) => call.env.get(name))
   const byPath = Map.groupBy(accesses, ({ path }) => path)
+  const read = accesses.flatMap(({ kind, found, path }) => (kind !== 'look-up' && found === 'file' ? path : []))
+  const realPath = realPathFinder(table)
+  const realPathsRead = new Set(read.map((path) => realPath(table.lookup(path, pass))))
   const inputs: ListedInput[] = []
   for (const [path, all] of byPath) {
     const isOpened = all.some(({ kind }) => kind === 'open')
     const [directory, name, found] = [folderOf(path), path.slice(path.lastIndexOf('/') + 1), all[0]?.found]
     const isSearch = searched.includes(directory) && byPath.has(`${searched[0]}/${name}`)
     if (isSearch) inputs.push(`program:${name}`)
-    if (found === 'file')
-      inputs.push(isOpened || all.some(({ kind }) => kind === 'execute') ? `file:${path}` : `times:${path}`)
+    if (found === 'file' && all.some(({ kind }) => kind !== 'look-up')) inputs.push(`file:${path}`)
+    else if (found === 'file')
+      inputs.push(`${realPathsRead.has(realPath(table.lookup(path, pass))) ? 'place' : 'times'}:${path}`)
     else if (found === 'folder' && isOpened) inputs.push(`names:${path}`)
     else if (!(isSearch && !isOpened && onlyInPath.has(directory)) && !temporary.includes(path))
       inputs.push(`place:${path}`)
   }
   return inputs
+}
+
+/** Resolves the paths of many files, and each of their directories only once. */
+export function realPathFinder(table: PathTable): (entry: FileEntry) => string {
+  const directories = new Map<string, string>()
+  const resolve = (path: string) => getOrInsert(directories, path, () => table.realPath(path) ?? path)
+  return ({ path, folder, name, stat }) =>
+    stat === undefined || stat.link !== undefined || folder.path === '/'
+      ? resolve(path)
+      : `${resolve(folder.path)}/${name}`
 }
