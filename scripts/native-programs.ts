@@ -75,6 +75,12 @@ const NATIVE: readonly NativeProgram[] = [
     without: 'the steps of CUDA compiles then run locally',
   },
   {
+    name: 'with-terminal',
+    kind: 'program',
+    sources: (platform) => (platform === 'linux' ? ['src/tools/nvcc/with-terminal.c'] : []),
+    without: 'CUDA compiles with warnings are then not cached at a terminal',
+  },
+  {
     name: 'observe',
     kind: 'program',
     sources: (platform) => (platform === 'linux' ? ['src/observer/{observe,tracer,system-calls}.c'] : []),

@@ -88,6 +88,8 @@ export interface Untouched extends Described {
   /** The option or the environment variable behind `reason`. */
   readonly cause?: string | undefined
   readonly light: boolean
+  /** The files to claim while it runs, if not those that its command line names. */
+  readonly outputs?: readonly string[]
   readonly runLocally?: RunLocally | undefined
   /** It is tried first. The call runs as one only if that fails. */
   readonly split?: Split | undefined

@@ -11,6 +11,7 @@ const LINUX_PROGRAMS: readonly string[] = [
   'observe',
   'observe.so',
   'cuda-steps.so',
+  'with-terminal',
 ]
 
 /**

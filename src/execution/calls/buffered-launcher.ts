@@ -25,6 +25,7 @@ export interface BufferedResult extends BufferedOutput {
 export interface BufferedLauncherInit {
   /** The program, if it is not the real launcher's. */
   readonly compiler?: string
+  readonly tool?: string
   readonly args: readonly string[]
   /** Cancels the call and kills its children. It must also abort when the real launcher closes. */
   readonly signal: AbortSignal
@@ -56,8 +57,8 @@ export class BufferedLauncher implements LauncherConnection {
   constructor(real: LauncherConnection, init: BufferedLauncherInit) {
     this.#real = real
     this.#init = init
-    const { compiler = real.hello.compiler, args, capture } = init
-    this.hello = { ...real.hello, compiler, args, stderrIsTerminal: real.hello.stderrIsTerminal && !capture }
+    const { compiler = real.hello.compiler, tool = real.hello.tool, args, capture } = init
+    this.hello = { ...real.hello, compiler, tool, args, stderrIsTerminal: real.hello.stderrIsTerminal && !capture }
     this.closed = init.signal
     this.abandoned = real.abandoned
     this.pid = real.pid

@@ -63,8 +63,7 @@ export class PendingOutputs {
     }
     this.#outputs.set(name, outputs.add(output))
     return () => {
-      outputs.delete(output)
-      if (outputs.size === 0) this.#outputs.delete(name)
+      if (outputs.delete(output) && outputs.size === 0) this.#outputs.delete(name)
     }
   }
 

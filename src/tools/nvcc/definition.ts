@@ -4,7 +4,7 @@ import { nvccPaths } from './named-paths.ts'
 import { NvccQueries } from './nvcc-queries.ts'
 import { describeNvcc, nvccTool } from './nvcc-tool.ts'
 import { StepRedirection } from './steps/step-redirection.ts'
-import { NVCC_RULES } from './steps/step-rules.ts'
+import { nvccRules } from './steps/step-rules.ts'
 import { NVCC_TOOLCHAINS } from './toolkit.ts'
 
 export const NVCC: ToolDefinition = {
@@ -17,6 +17,6 @@ export const NVCC: ToolDefinition = {
     return { toolFor: () => tool }
   },
   describe: describeNvcc,
-  worker: () => ({ rules: NVCC_RULES }),
+  worker: ({ toolchains }) => ({ rules: nvccRules((toolchain) => toolchains.partsOf(toolchain)) }),
   namedPaths: nvccPaths,
 }

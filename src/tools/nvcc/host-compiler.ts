@@ -1,9 +1,10 @@
 import assert from 'node:assert'
-import { inFolder } from '../../base/paths/file-name.ts'
+import { inFolder, STDOUT_NAME } from '../../base/paths/file-name.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import { disk } from '../../inputs/reads.ts'
 import { Variables } from '../../inputs/variables.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
+import type { Toolchain } from '../../toolchain/toolchain.ts'
 import { findInPath } from '../../toolchain/toolchain-driver.ts'
 import { shippedEnvironment } from '../cc/calls/environment.ts'
 import type { CompileInvocation } from '../cc/calls/invocation.ts'
@@ -11,12 +12,15 @@ import { parseInvocation } from '../cc/calls/parse-invocation.ts'
 import type { CcComponents } from '../cc/components.ts'
 import { concreteArgs } from '../cc/plans/concrete-call.ts'
 import type { PackedTree } from '../cc/plans/tree-packer.ts'
-import type { DryRun } from './dry-run.ts'
+import { chosenByScript } from './compiler-script.ts'
+import { type DryRun, PLACEHOLDERS } from './dry-run.ts'
 import type { NvccCommand, Refusal } from './nvcc-command.ts'
 import { SEARCH_VARIABLES, temporaryFolderOf } from './variables.ts'
 
 /** One run of the host compiler within a call of nvcc, with all that it reads. */
 export interface HostRun {
+  /** What nvcc starts: the compiler, or a script that chooses it. */
+  readonly called: string
   readonly compiler: string
   /** As if it wrote the outputs of the whole call. */
   readonly invocation: CompileInvocation
@@ -37,18 +41,17 @@ export async function scanHostRuns(
   const { cwd } = call.hello
   const searched = [...variables].filter(([name]) => SEARCH_VARIABLES.includes(name))
   const env = new Variables(new Map([...Variables.unnoted(call.env), ...searched]))
-  const compiler = hostCompiler.includes('/')
-    ? inFolder(cwd, hostCompiler)
-    : findInPath(hostCompiler, pathFolders(env.get('PATH'), cwd))
-  const toolchain = compiler && (await toolchains.byDriver(compiler, { cwd, env }))
-  if (!compiler || !toolchain) return { reason: 'unknown-compiler', cause: hostCompiler }
+  const found = await findHostCompiler(components, hostCompiler, cwd, env)
+  if (found === undefined) return { reason: 'unknown-compiler', cause: hostCompiler }
+  const { called, compiler, toolchain } = found
   // The generated code looks in its own directory first, and `-include` in the working directory.
   const shadowing = [cwd, temporaryFolderOf(cwd, env)]
     .flatMap((folder) => GENERATED_INCLUDES.map((name) => `${folder}/${name}`))
     .find((path) => disk.exists(path))
   if (shadowing !== undefined) return { reason: 'extra-input', cause: shadowing }
 
-  const outputs = ['-c', '-o', output, ...(dependencies ? ['-MD', '-MF', dependencies.path] : [])]
+  const object = output === STDOUT_NAME ? PLACEHOLDERS.output : output
+  const outputs = ['-c', '-o', object, ...(dependencies ? ['-MD', '-MF', dependencies.path] : [])]
   const ofGenerated = [...compiling, ...GENERATED_INCLUDES.flatMap((name) => ['-include', name])]
   // The generated code does not exist yet. nvcc's profile stands in for it, as a file without includes.
   const scans = [
@@ -76,11 +79,31 @@ export async function scanHostRuns(
     const shippedEnv = shippedEnvironment(env)
     const tree = await treePacker.packLocalOnly({ hello, invocation, toolchain, env, shippedEnv, look, onNoTree })
     if (tree === undefined) return { reason: 'cuda-inputs-unknown', cause }
-    runs.push({ compiler, invocation, tree })
+    runs.push({ called, compiler, invocation, tree })
   }
   const [first, ...others] = runs
   assert(first !== undefined, 'the generated code is always scanned')
   return [first, ...others]
+}
+
+/** The program that nvcc's shell starts for a name. */
+export function findProgram(name: string, cwd: string, env: Call['env']): string | undefined {
+  return name.includes('/') ? inFolder(cwd, name) : findInPath(name, pathFolders(env.get('PATH'), cwd))
+}
+
+/** Undefined unless the name leads to a known compiler. */
+export async function findHostCompiler(
+  { toolchains }: CcComponents,
+  name: string,
+  cwd: string,
+  env: Call['env'],
+): Promise<(Pick<HostRun, 'called' | 'compiler'> & { readonly toolchain: Toolchain }) | undefined> {
+  const called = findProgram(name, cwd, env)
+  if (called === undefined) return undefined
+  const { tested, compiler = called } = chosenByScript(called, pathFolders(env.get('PATH'), cwd)) ?? {}
+  if (tested !== undefined && !(await toolchains.byDriver(tested, { cwd, env }))) return undefined
+  const toolchain = await toolchains.byDriver(compiler, { cwd, env })
+  return toolchain && { called, compiler, toolchain }
 }
 
 /** The names of such files may follow from those of nvcc's temporary files. */

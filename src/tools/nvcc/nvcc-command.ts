@@ -1,16 +1,17 @@
 import type { LocalReason } from '../../action/local-reason.ts'
-import { baseName, withSuffix } from '../../base/paths/file-name.ts'
+import { baseName, STDOUT_NAME, withSuffix } from '../../base/paths/file-name.ts'
 import { type Argument, FILE_NAME, type Role, readArguments } from './options.ts'
 import { shellWords } from './shell-words.ts'
 
-/** The compile of one CUDA source to an object. */
+/** The compile of one CUDA source to one file, or the list of its dependencies. */
 export interface NvccCommand {
   readonly source: string
   readonly output: string
   readonly dependencies: { readonly path: string; readonly listsAll: boolean } | undefined
-  /** `-c`, `-dc` or `-dw`. */
-  readonly mode: string
-  /** The arguments without the source, the mode and those about outputs. Options files are not expanded. */
+  readonly product: 'object' | 'device-code' | 'list'
+  /** `-c`, `-dc` or `-dw`, as often as they are given. Other products read no more than `-c` does. */
+  readonly modes: readonly string[]
+  /** The arguments without the source, the modes and those about outputs and threads. Options files are not expanded. */
   readonly options: readonly string[]
   readonly optionsFiles: readonly OptionsFile[]
   /** Unknown options that may be the host compiler's. They are allowed if nvcc passes them on. */
@@ -18,6 +19,8 @@ export interface NvccCommand {
   readonly hostCompiler: string | undefined
   /** Whether the object may hold the modification times of its sources. */
   readonly recordsTimes: boolean
+  /** Whether it has `-G`, with which its device steps stay local. */
+  readonly hasDeviceDebug: boolean
   /** Whether it may compile for the GPUs of this machine. */
   readonly isNative: boolean
   readonly hasThreads: boolean
@@ -48,8 +51,12 @@ export function parseNvccCommand(args: readonly string[], context: CommandContex
   const added = addedArguments(given, context)
   if ('reason' in added) return added
   const all = [...added.all, ...given]
-  const [mode, ...otherModes] = withRole(all, 'compiles')
-  if (mode === undefined) return { reason: 'not-a-compile' }
+  const modes = withRole(all, 'compiles').map(({ option }) => option?.name ?? '')
+  const [[device], [list]] = [withRole(all, 'device-code'), withRole(all, 'lists')]
+  if (modes.length === 0 && device === undefined && list === undefined) return { reason: 'not-a-compile' }
+  const inputs = given.filter(isInput).flatMap(({ words }) => words)
+  if (inputs.length > 0 && hostSourcesAmong(all).length === inputs.length)
+    return { reason: device || list ? 'not-a-compile' : 'cuda-host-source' }
   const unknown = all.filter(({ option, words: [word = ''] }) => option === undefined && word.startsWith('-'))
   const refused =
     unknown.find(({ words: [word = ''] }) => !OF_HOST_COMPILER.test(word)) ??
@@ -57,31 +64,36 @@ export function parseNvccCommand(args: readonly string[], context: CommandContex
       ({ option, value }) => option?.value !== undefined && (value === undefined || !option.value.test(value)),
     ) ??
     added.all.find((each) => !isOption(each)) ??
-    otherModes[0] ??
-    SINGLE_ROLES.flatMap((role) => withRole(all, role).slice(1))[0]
+    SINGLE_ROLES.map((role) => firstConflict(withRole(all, role))).find(Boolean) ??
+    (list && (device ?? withRole(all, 'dependencies')[0]))
   if (refused !== undefined) return { reason: 'unknown-option', cause: refused.words.join(' ') }
 
-  const [source, another] = given.filter(isInput).flatMap(({ words }) => words)
+  const [source, another] = inputs
   if (another !== undefined) return { reason: 'several-sources' }
   if (source === undefined || !FILE_NAME.test(source) || source.startsWith('@')) return { reason: 'no-source' }
   const valueFor = (role: Role) => withRole(all, role)[0]?.value
   const language = valueFor('language') ?? (source.endsWith('.cu') ? 'cu' : undefined)
   if (language !== 'cu') return { reason: 'unknown-language' }
-  const output = valueFor('output') ?? withSuffix(baseName(source), '.o')
   const listing = withRole(all, 'dependencies')[0]?.option?.name
   const dependencyFile = valueFor('dependency-file')
-  if (listing === undefined && dependencyFile !== undefined) return { reason: 'unknown-option', cause: '-MF' }
+  const named = valueFor('output')
+  if (dependencyFile !== undefined && (list ? named !== undefined : listing === undefined))
+    return { reason: 'unknown-option', cause: '-MF' }
+  const suffix = device?.option?.name.replace('-', '.') ?? '.o'
+  const output = named ?? (list ? (dependencyFile ?? STDOUT_NAME) : withSuffix(baseName(source), suffix))
   const path = dependencyFile ?? withSuffix(output, '.d')
   return {
     source,
     output,
     dependencies: listing === undefined ? undefined : { path, listsAll: listing === '-MD' },
-    mode: mode.option?.name ?? '',
-    options: given.filter(isOption).flatMap(({ words }) => words),
+    product: list ? 'list' : device ? 'device-code' : 'object',
+    modes: modes.length > 0 ? modes : ['-c'],
+    options: given.filter((each) => isOption(each) && each.option?.role !== 'threads').flatMap(({ words }) => words),
     optionsFiles: added.files,
     forwarded: unknown.flatMap(({ words }) => words),
     hostCompiler: valueFor('host-compiler') ?? context.env.get('NVCC_CCBIN'),
     recordsTimes: withRole(all, 'records-times').length > 0,
+    hasDeviceDebug: all.some(({ option }) => option?.name === '-G'),
     isNative: withRole(all, 'architecture').some(({ value }) => value?.includes('native')),
     hasThreads: withRole(all, 'threads').length > 0,
     printsStatistics: all.some(
@@ -93,14 +105,30 @@ export function parseNvccCommand(args: readonly string[], context: CommandContex
 /** The source that a command line names, whatever its options are. */
 export function apparentSource(args: readonly string[]): string | undefined {
   const given = readArguments(args)
-  return withRole(given, 'compiles').length > 0 ? given.findLast(isInput)?.words[0] : undefined
+  const has = (role: Role) => withRole(given, role).length > 0
+  return (has('compiles') || has('device-code')) && !has('lists') ? given.findLast(isInput)?.words[0] : undefined
+}
+
+/** The sources that nvcc only passes to the host compiler. */
+export function hostSourcesAmong(all: readonly Argument[]): readonly string[] {
+  const languages = withRole(all, 'language').map(({ value }) => value)
+  const inputs = all.filter(isInput).flatMap(({ words }) => words)
+  if (languages.length > 0) return languages.includes('cu') ? [] : inputs
+  return inputs.filter((name) => /\.(?:c|cc|cpp|cxx)$/.test(name))
+}
+
+/** An option may be repeated, as long as it says the same. */
+function firstConflict([first, ...others]: readonly Argument[]): Argument | undefined {
+  return others.find(({ option, value }) => option?.name !== first?.option?.name || value !== first?.value)
 }
 
 /** nvcc's own `-fdevice-` options write files. */
 const OF_HOST_COMPILER = /^-(?:f(?!device-)|[Wmg]|O[a-z]|pthread$|pedantic|pipe$)/
-const SINGLE_ROLES: readonly Role[] = ['output', 'dependencies', 'dependency-file', 'language']
+const SINGLE_ROLES: readonly Role[] = ['output', 'dependencies', 'dependency-file', 'language', 'device-code', 'lists']
 const ABOUT_OUTPUTS: readonly (Role | undefined)[] = [
   'compiles',
+  'device-code',
+  'lists',
   'output',
   'dependencies',
   'dependency-file',

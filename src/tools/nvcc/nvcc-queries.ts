@@ -66,7 +66,7 @@ export class NvccQueries {
   dryRun(
     call: Call,
     { id }: AnyToolchain,
-    { mode, options, optionsFiles, hostCompiler }: NvccCommand,
+    { modes, options, optionsFiles, hostCompiler, hasThreads }: NvccCommand,
     keyed: readonly string[],
     native?: NativeArchitectures,
   ): DryRun | undefined | Promise<DryRun | undefined> {
@@ -75,14 +75,17 @@ export class NvccQueries {
       const value = call.env.get(name)
       return value === undefined ? [] : [[name, value] as const]
     })
-    const argv = [compiler, '--dryrun', ...options, mode, PLACEHOLDERS.source, '-o', PLACEHOLDERS.output]
+    const argv = [compiler, '--dryrun', ...options, ...modes, PLACEHOLDERS.source, '-o', PLACEHOLDERS.output]
     const isFolder = hostCompiler !== undefined && disk.typeOf(inFolder(cwd, hostCompiler)) === 'folder'
     const key = sha256(JSON.stringify([id, disk.realPath(compiler), argv, cwd, env, optionsFiles, isFolder, native]))
+    // Up to CUDA 12.8, a dry run with threads fails. This overrides those from variables and options files.
+    const appended = `${call.env.get('NVCC_APPEND_FLAGS') ?? ''} --threads=1`
+    const serial = hasThreads ? [['NVCC_APPEND_FLAGS', appended] as const] : []
     const query = async (observed: ToolchainProcesses) => {
-      // Any variable may tell the driver which GPUs to show. Its answer is in the key, so it is not observed.
+      // Any variable may tell the driver which GPUs to show. Unobserved, the dry run is repeated in each build.
       const answer = await (native
-        ? this.#ask(argv, cwd, [...call.env])
-        : this.#ask(argv, cwd, env, { processes: observed }))
+        ? this.#ask(argv, cwd, [...call.env, ...serial])
+        : this.#ask(argv, cwd, [...env, ...serial], { processes: observed }))
       if (native && (await this.#devicesOfNode(call, native.query)) !== native.answer) return undefined
       // nvcc has read the options files later than the plan.
       const isCurrent = optionsFiles.every(({ path, text }) => disk.read(inFolder(cwd, path))?.toString() === text)
@@ -102,8 +105,14 @@ export class NvccQueries {
   }
 
   /** The files that nvcc lists for the host and all architectures. Empty if it fails. */
-  async inputs({ hello, env }: Call, { mode, options, source }: NvccCommand): Promise<readonly string[]> {
-    const argv = [hello.compiler, ...options, ...(mode === '-dc' ? ['-rdc=true'] : []), '-M', source]
+  async inputs({ hello, env }: Call, { modes, options, source }: NvccCommand): Promise<readonly string[]> {
+    const argv = [
+      hello.compiler,
+      ...options,
+      ...(modes.findLast((mode) => mode !== '-c') === '-dc' ? ['-rdc=true'] : []),
+      '-M',
+      source,
+    ]
     const answer = await this.#ask(argv, hello.cwd, [...env], { withinMs: LISTING_MAX_MS })
     return answer?.exitCode === 0 ? filesOfRule(Buffer.from(answer.stdout)) : []
   }

@@ -11,11 +11,10 @@ import { leaveToCompiler } from '../../execution/planning/delivery.ts'
 import { type CostSample, sizeOf } from '../../scheduler/placing/job-costs.ts'
 import { expectedOutputs } from '../cc/calls/expected-outputs.ts'
 import { CAUSE_MAX_LENGTH } from '../cc/calls/invocation.ts'
-import { actionKey } from '../cc/keys/action-key.ts'
 import { identityOf } from '../cc/keys/identity.ts'
 import { writeOutputs } from '../cc/plans/delivery.ts'
 import { filesOfRule, firstUnknown, hasUnspellableName } from '../cc/plans/reported-inputs.ts'
-import { readerOf } from './messages.ts'
+import { messagesOf } from './messages.ts'
 import { hasImagesFor } from './native.ts'
 import { apparentSource, type Refusal } from './nvcc-command.ts'
 import { canBeGuessed, redirectedCall } from './redirected-call.ts'
@@ -46,24 +45,26 @@ async function plan(
   if (redirection.isStep(call))
     return { ...untouched(call, { reason: 'not-a-compile' }), split: components.innerCalls.split }
   const scanned = await scanCall(components, call)
-  if ('reason' in scanned) return untouched(call, scanned)
+  if ('reason' in scanned) return { ...untouched(call, scanned), runLocally: redirection.ofHostSources(call) }
   const { command, runs, shipment, description } = scanned
   const { toolchain, args, cwd, env, outputs } = description
   const { source, output } = command
   const { invocation } = runs[0]
+  const identity = { ...identityOf(description), key: scanned.key, step: { cwd, source, output } }
+  const messages = messagesOf(components.launcherPath, call, identity)
   call.times.treeMs = components.clock.now() - call.began.now
   return {
     kind: 'action',
     subject: subjectOf(source, 'nvcc'),
-    isCompile: true,
+    isCompile: command.product !== 'list',
     isStateless: true,
     action: {
       command: { toolchain, args, cwd, env, outputs, tool: 'nvcc' },
       inputs: shipment,
-      outputs: expectedOutputs(invocation, outputs),
+      outputs: command.product === 'object' ? expectedOutputs(invocation, outputs) : [],
       origins: command.optionsFiles.map(({ path }) => path),
       size: { source: inFolder(cwd, source), bytes: sizeOf(shipment.tree), prior: WHOLE_CALL },
-      identity: { ...identityOf(description), step: { cwd, source, output } },
+      identity: messages.identity,
     },
     // No two runs give the same object, so a second one would displace the result of the first.
     policy: {
@@ -73,14 +74,15 @@ async function plan(
       sendsSteps: canBeGuessed(scanned),
       cache: { lookup: 'exclusive', store: 'now' },
     },
-    reader: readerOf(call),
+    reader: messages.reader,
     caching: cachingPlan(components, call, scanned),
-    invocation: { source, output },
+    invocation: command.product === 'list' ? undefined : { source, output },
     redirectedTo: (prefix) => redirectedCall(call.hello.args, scanned, prefix),
     async runLocally(runner, steps) {
-      const changes = redirection.begin(call, scanned, steps)
-      // A guess would then do all its work on this machine.
-      return changes === undefined && call.guess !== undefined ? {} : runner.run(changes)
+      const obstacle = redirection.obstacleForSteps(call, command)
+      if (obstacle === undefined) return runner.run(messages.capturing(redirection.ofSteps(call, scanned, steps)))
+      if (call.guess !== undefined) return {} // It would do all its work on this machine.
+      return { ...(await runner.run(messages.capturing({}))), place: { at: 'local', ...obstacle } }
     },
     deliver: (...delivery) => writeOutputs(components, invocation, ...delivery),
   }
@@ -90,7 +92,17 @@ function untouched(call: Call, { reason, cause }: Refusal): Untouched {
   const described = describeNvcc(call)
   const light = call.hello.args.length === 1 && !described.isCompile // Such as `--version`.
   const isProbe = reason === 'configure-test'
-  return { kind: 'untouched', ...described, isProbe, reason, cause: cause?.slice(0, CAUSE_MAX_LENGTH), light }
+  // The host compiler's call counts in its place.
+  const isCompile = described.isCompile && reason !== 'cuda-host-source'
+  return {
+    kind: 'untouched',
+    ...described,
+    isCompile,
+    isProbe,
+    reason,
+    cause: cause?.slice(0, CAUSE_MAX_LENGTH),
+    light,
+  }
 }
 
 function cachingPlan(components: NvccComponents, call: Call, scanned: ScannedCall): CachingPlan {
@@ -100,8 +112,7 @@ function cachingPlan(components: NvccComponents, call: Call, scanned: ScannedCal
 
   const change = async () => {
     const again = await scanCall(components, { ...call, timeSlice: undefined })
-    if ('reason' in again || actionKey(again.description) !== actionKey(description))
-      return { reason: 'changed' } as const
+    if ('reason' in again || again.key !== scanned.key) return { reason: 'changed' } as const
     return uncachedFor(await check.doubt(again.inputs()))
   }
 

@@ -1,6 +1,8 @@
 /** What an option means for the plan. Those without a role only have to be part of the key. */
 export type Role =
   | 'compiles'
+  | 'device-code'
+  | 'lists'
   | 'output'
   | 'dependencies'
   | 'dependency-file'
@@ -35,21 +37,30 @@ function listOf(...options: readonly string[]): RegExp {
 export const PTXAS_OPTIONS: readonly string[] = [
   '-v|--verbose|-w|--disable-warnings|-Werror|--warning-as-error|-O[0-3]|--opt-level=[0-3]',
   '-warn-spills|--warn-on-spills|-warn-lmem-usage|--warn-on-local-memory-usage|-warn-double-usage',
-  '--warn-on-double-precision-use|-suppress-stack-size-warning|--suppress-stack-size-warning',
+  '--warn-on-double-precision-use',
   '(?:-dlcm|-dscm|-flcm|-fscm|--def-load-cache|--def-store-cache)=[a-z]{2}',
-  String.raw`--?(?:maxrregcount|register-usage-level)=\d+`,
-  '--?(?:fmad|allow-expensive-optimizations)=(?:true|false)',
+  '--force-(?:load|store)-cache=[a-z]{2}',
+  String.raw`--?(?:register-usage-level|regUsageLevel|minnctapersm|maxntid|split-compile)=\d+`,
+  String.raw`--?(?:(?:func-|device-function-)?maxrregcount|Ofc|Ofast-compile|e|entry|sanitize)=\w+`,
+  '--?(?:fmad|allow-expensive-optimizations|device-stack-protector|pic|position-independent-code)=(?:true|false)',
+  '-c|--compile-only|-ewp|--extensible-whole-program|-astoolspatch|--compile-as-tools-patch|-annotate',
+  '--compiler-annotations|-disable-optimizer-consts|--disable-optimizer-constants|-no-bb-merge|--dont-merge-basicblocks',
+  '-ret-end|--return-at-end|-opt-fp-atomics|--optimize-float-atomics|--?g(?:no)?-(?:tmem|tensor-memory)-access-check',
+  '--?(?:legacy-bar-warp-wide-behavior|make-errors-visible-at-exit|override-directive-values|preserve-relocs)',
+  '--?sp-bounds-check|--?suppress-[a-z-]+-(?:warning|info)',
 ]
 const FOR_PTXAS = listOf(...PTXAS_OPTIONS)
 const FOR_FRONT_END = listOf(
   '--display_error_number|--promote_warnings',
   String.raw`--diag_(?:suppress|remark|warning|error)[= ]\w+`,
 )
-const FOR_FATBINARY = listOf('--?compress-all', String.raw`--?compress(?:-mode)?=\w+`)
+const FOR_FATBINARY = listOf('--?(?:compress-all|no-asm|64)', String.raw`--?compress(?:-mode|-level)?=\w+`)
 
 /** Each entry of `names` is a short name, followed by the long one unless that only has another hyphen. */
 const ROWS: readonly (Omit<NvccOption, 'name'> & { readonly names: string })[] = [
   { names: '-c,--compile -dc,--device-c -dw,--device-w', role: 'compiles' },
+  { names: '-ptx -cubin -fatbin', role: 'device-code' },
+  { names: '-M,--generate-dependencies -MM,--generate-nonsystem-dependencies', role: 'lists' },
   { names: '-o,--output-file', value: FILE_NAME, role: 'output' },
   {
     names: '-MD,--generate-dependencies-with-compile -MMD,--generate-nonsystem-dependencies-with-compile',
@@ -76,6 +87,7 @@ const ROWS: readonly (Omit<NvccOption, 'name'> & { readonly names: string })[] =
   },
   // Only a link reads these.
   { names: '-L,--library-path -l,--library -Xlinker,--linker-options -cudart -cudadevrt', value: ANY },
+  { names: '-Xnvlink,--nvlink-options -Xarchive,--archive-options -arbin,--archiver-binary -run-args', value: ANY },
   { names: '-Xptxas,--ptxas-options', value: FOR_PTXAS },
   { names: '-Xcudafe,--cudafe-options', value: FOR_FRONT_END },
   { names: '-Xfatbin,--fatbin-options', value: FOR_FATBINARY },
@@ -84,7 +96,7 @@ const ROWS: readonly (Omit<NvccOption, 'name'> & { readonly names: string })[] =
       -prec-sqrt -fmad -default-stream -Werror -diag-error -diag-suppress -diag-warn -dopt -Ofc,--Ofast-compile
       -ftemplate-backtrace-limit -ftemplate-depth -compress-mode -static-global-template-stub -frandom-seed
       -device-entity-has-hidden-visibility -brief-diag,--brief-diagnostics -jtd,--jump-table-density
-      -device-stack-protector -split-compile`,
+      -device-stack-protector -split-compile -split-compile-extended -opt-info,--optimization-info -e,--entries`,
     value: WORD,
   },
   {
@@ -93,7 +105,9 @@ const ROWS: readonly (Omit<NvccOption, 'name'> & { readonly names: string })[] =
       -Wext-lambda-captures-this -Wno-deprecated-declarations -Wno-deprecated-gpu-targets -res-usage,--resource-usage
       -extra-device-vectorization -allow-unsupported-compiler -noeh,--no-exceptions -no-compress -shared
       -err-no,--display-error-number -no-err-no,--no-display-error-number -keep-device-functions
-      -forward-unknown-to-host-compiler -forward-unknown-to-host-linker -forward-unknown-opts`,
+      -forward-unknown-to-host-compiler -forward-unknown-to-host-linker -forward-unknown-opts -gen-opt-lto
+      -nohdinitlist,--no-host-device-initializer-list -nohdmoveforward,--no-host-device-move-forward -pg,--profile
+      -ewp,--extensible-whole-program -reloc-ptx,--relocatable-ptx -nodlink,--no-device-link`,
   },
 ]
 

@@ -17,6 +17,32 @@ const OWN = {
     remedy: 'No action needed: the same call will come from the cache.',
     isExpected: true,
   },
+  'cuda-in-one-piece': {
+    why: 'nvcc had to run all its steps on this machine',
+    brief: 'CUDA compiles with local steps',
+    counted: 'with local CUDA steps',
+    remedy: 'The same call will come from the cache. See docs/cuda.md for the steps that go to other machines.',
+    isExpected: true,
+  },
+  'cuda-host-source': {
+    why: 'nvcc only passes its source to the host compiler, whose call is a job of its own',
+    brief: 'calls of nvcc for C or C++',
+    one: 'call of nvcc for C or C++',
+    remedy: SEE_MANUAL,
+    isExpected: true,
+  },
+  'cuda-debug-info': {
+    why: 'its debug information for the device depends on files of this machine',
+    brief: 'CUDA steps with debug information',
+    counted: 'with CUDA debug information',
+    remedy: 'Steps with `-lineinfo` go to other machines, except ptxas with `-rdc`. Those with `-G` do not.',
+  },
+  'cuda-module-id': {
+    why: 'this run of cicc also makes the module ID, which may depend on its process and on the source file',
+    brief: 'CUDA steps that make a module ID',
+    counted: 'making a CUDA module ID',
+    remedy: 'Use CUDA 12.4 or later, whose cicc can always go to other machines.',
+  },
   'cuda-needs-linux': {
     why: 'nvcc is supported only on Linux',
     brief: 'CUDA outside Linux',
@@ -42,7 +68,7 @@ export const NVCC_REASONS = {
   own: OWN,
   misses: CC_REASONS.misses,
   reworded: {
-    'not-a-compile': { why: 'it links, queries nvcc, or writes something other than an object' },
+    'not-a-compile': { why: 'it links, queries nvcc, or only preprocesses' },
     'unknown-language': { why: 'its source is not CUDA', remedy: SEE_MANUAL },
     'unknown-option': { why: 'it has an option whose inputs and outputs are not known' },
     'host-specific': {

@@ -9,7 +9,7 @@ export function canBeGuessed({ command, toolchain, runs }: ScannedCall): boolean
   // The default target of a dependency file is the output, with escapes for anything but these characters.
   const hasPlainTarget = command.dependencies === undefined || /^[\w./+-]+$/.test(command.output)
   const mayMove = runs.every(({ invocation }) => mayBeRedirected(invocation, toolchain.target))
-  return hasPlainTarget && mayMove && !command.recordsTimes
+  return hasPlainTarget && mayMove && command.product === 'object' && !command.hasDeviceDebug
 }
 
 /** The same call with output paths that begin with `prefix`. Its dependency file still names the real object. */

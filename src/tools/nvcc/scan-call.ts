@@ -1,6 +1,7 @@
 import { inFolder } from '../../base/paths/file-name.ts'
 import { isProcessPath } from '../../base/paths/process-path.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
+import type { ActionKey } from '../../cache/digest.ts'
 import { type InputPaths, joinPaths, pathsIn } from '../../cache/inputs/input-paths.ts'
 import { type Call, hasOtherView } from '../../execution/calls/call.ts'
 import type { TreeShipment } from '../../execution/remote/shipment.ts'
@@ -21,11 +22,13 @@ import { type HostRun, scanHostRuns } from './host-compiler.ts'
 import { DEVICE_QUERY, type NativeArchitectures } from './native.ts'
 import { type NvccCommand, parseNvccCommand, type Refusal } from './nvcc-command.ts'
 import type { NvccQueries } from './nvcc-queries.ts'
-import { filesOf, type Part, partOf } from './toolkit.ts'
+import { filesOf, type Part, partOf, partsInUse } from './toolkit.ts'
 import { keyedVariables, refusedNvccVariable } from './variables.ts'
+import { ignoresDirectory, withoutDirectory } from './working-directory.ts'
 
 export type NvccComponents = CcComponents & {
-  readonly toolchains: Pick<ToolchainRegistry, 'ofProgram'>
+  readonly toolchains: Pick<ToolchainRegistry, 'ofProgram' | 'partsOf'>
+  readonly launcherPath: string | undefined
   readonly cache: Pick<CompileCache, 'distrusted'>
   readonly dispatcher: Pick<Dispatcher, 'slotsFor'>
   readonly memory: Pick<JobMemory, 'estimate'>
@@ -38,6 +41,10 @@ export type NvccComponents = CcComponents & {
 export interface ScannedCall {
   readonly command: NvccCommand
   readonly toolchain: AnyToolchain
+  /** The files of the toolkit. */
+  readonly parts: readonly string[]
+  /** That of `description`, without the working directory if that does not matter. */
+  readonly key: ActionKey
   readonly architectures: number
   /** For `-arch=native`, the images of device code that the key stands for. */
   readonly nativeImages: readonly number[] | undefined
@@ -64,6 +71,7 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   if (toolchain === undefined || profile === undefined) return { reason: 'unknown-compiler' }
   if (components.toolchains.runsOtherPrograms({ ...hello, env })) return { reason: 'other-programs' }
   const keyed = keyedVariables(env, profile)
+  if (command.isNative && command.product !== 'object') return NATIVE_UNKNOWN
   const native = command.isNative ? await components.nvccQueries.nativeArchitectures(call, toolchain) : undefined
   if (command.isNative && native === undefined) return NATIVE_UNKNOWN
   const dryRun = await components.nvccQueries.dryRun(call, toolchain, command, keyed, native)
@@ -71,7 +79,8 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   if (native && !isAskedByNvcc(native, dryRun, cwd)) return { reason: 'other-programs', cause: DEVICE_QUERY }
   const kept = command.forwarded.find((option) => !dryRun.compiling.includes(option))
   if (kept !== undefined) return { reason: 'unknown-option', cause: kept }
-  const other = otherPart(toolchain, dryRun, cwd)
+  const parts = filesOf(toolchain.driver, components.toolchains.partsOf(toolchain))
+  const other = otherPart(toolchain.driver, parts, dryRun, cwd)
   if (other !== undefined) return { reason: 'other-programs', cause: other }
   const runs = await scanHostRuns(components, call, command, dryRun)
   if ('reason' in runs) return runs
@@ -84,6 +93,8 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   const shipment = joinedShipment(compiler, runs)
   // As a variable, a miss is explained by a changed environment.
   const devices = native ? [`${DEVICE_QUERY}=${native.answer}`] : []
+  const isMovable = ignoresDirectory(command, runs, toolchain.target)
+  const keyOf = (each: ActionDescription) => actionKey(isMovable ? withoutDirectory(each) : each)
   const description = {
     ...{ toolchain: toolchain.id, compiler, cwd, args, tree: shipment.tree },
     env: [...keyed.map((name) => `${name}=${env.get(name)}`), ...(described[0]?.env ?? []), ...devices],
@@ -91,13 +102,9 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
     date: described.find(({ date }) => date !== undefined)?.date,
     usesTimestamp: recordsTimes,
     // A result names only one producer, although any peer may have run its steps.
-    facts: [
-      components.cache.distrusted(),
-      ...described.map((each) => actionKey(each)),
-      ...optionsFiles.map(({ text }) => text),
-    ],
+    facts: [components.cache.distrusted(), ...described.map(keyOf), ...optionsFiles.map(({ text }) => text)],
   }
-  const programs = [compiler, ...filesOf(toolchain.driver), ...runs.map((run) => run.compiler)]
+  const programs = [compiler, ...parts, runs[0].called, runs[0].compiler]
   const probed = pathsIn(cwd, [...new Set(programs), ...optionsFiles.map(({ path }) => path)])
   const inputs = () => {
     const all = joinPaths(...runs.map(({ tree }) => tree.inputs()), { probed })
@@ -105,7 +112,8 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   }
   const architectures = dryRun.preprocessing.length - 1
   const nativeImages = native && dryRun.images
-  return { command, toolchain, architectures, nativeImages, runs, shipment, description, inputs }
+  const key = keyOf(description)
+  return { command, toolchain, parts, key, architectures, nativeImages, runs, shipment, description, inputs }
 }
 
 /** nvcc looks for the query in its own directory first. */
@@ -115,16 +123,10 @@ function isAskedByNvcc({ query }: NativeArchitectures, { variables }: DryRun, cw
 }
 
 /** A part for which nvcc would use another file than the one in its identity. */
-function otherPart({ driver }: AnyToolchain, { variables }: DryRun, cwd: string): Part | undefined {
-  const inPath = (name: string) => findInPath(name, pathFolders(variables.get('PATH'), cwd))
-  const below = (variable: string, name: string) => inFolder(cwd, `${variables.get(variable)}/${name}`)
-  const used: readonly (readonly [Part, string | undefined])[] = [
-    ['profile', below('_HERE_', 'nvcc.profile')],
-    ['libdevice', below('NVVMIR_LIBRARY_DIR', 'libdevice.10.bc')],
-    ['cicc', variables.has('CICC_PATH') ? below('CICC_PATH', 'cicc') : inPath('cicc')],
-    ...(['cudafe++', 'ptxas', 'fatbinary'] as const).map((part) => [part, inPath(part)] as const),
-  ]
-  return used.find(([part, path]) => !path || disk.realPath(path) !== disk.realPath(partOf(driver, part)))?.[0]
+function otherPart(driver: string, parts: readonly string[], { variables }: DryRun, cwd: string): Part | undefined {
+  return partsInUse(variables, cwd).find(
+    ([part, path]) => !path || disk.realPath(path) !== disk.realPath(partOf(driver, part, parts)),
+  )?.[0]
 }
 
 /** One tree with the inputs of all runs. The source stays first. */

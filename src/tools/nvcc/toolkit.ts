@@ -2,15 +2,17 @@ import { machine } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { sha256 } from '../../base/data/digest.ts'
 import { hasText } from '../../base/files/large-files.ts'
+import { inFolder } from '../../base/paths/file-name.ts'
 import { disk } from '../../inputs/reads.ts'
+import { pathFolders } from '../../toolchain/program-folders.ts'
 import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
-import { isBinary } from '../../toolchain/toolchain-driver.ts'
+import { findInPath, isBinary } from '../../toolchain/toolchain-driver.ts'
 import { digestOfFile, stampFile } from '../../toolchain/toolchain-files.ts'
 import type { IdentifiedToolchain, ToolchainComponents, ToolchainKind } from '../../toolchain/toolchain-kind.ts'
 import type { ToolchainProbe } from '../../toolchain/toolchain-probe.ts'
 import { askToIdentify, broken } from '../../toolchain/toolchain-query.ts'
 
-/** The files besides nvcc that take part in a compile, relative to its directory. */
+/** The files besides nvcc that take part in a compile, relative to its directory in NVIDIA's layout. */
 const PARTS = {
   profile: 'nvcc.profile',
   'cudafe++': 'cudafe++',
@@ -22,12 +24,30 @@ const PARTS = {
 
 export type Part = keyof typeof PARTS
 
-export function partOf(driver: string, part: Part): string {
-  return join(dirname(driver), PARTS[part])
+const PART_NAMES = Object.keys(PARTS) as readonly Part[]
+
+/** The path of a part among a toolkit's identified files. Without those, its path in NVIDIA's layout. */
+export function partOf(driver: string, part: Part, identified: readonly string[] = []): string {
+  return identified.find((path) => basename(path) === basename(PARTS[part])) ?? join(dirname(driver), PARTS[part])
 }
 
-export function filesOf(driver: string): readonly string[] {
-  return [driver, ...Object.values(PARTS).map((path) => join(dirname(driver), path))]
+export function filesOf(driver: string, identified?: readonly string[]): readonly string[] {
+  return [driver, ...PART_NAMES.map((part) => partOf(driver, part, identified))]
+}
+
+/** The file that nvcc will use for each part, by the variables of a dry run. */
+export function partsInUse(
+  variables: ReadonlyMap<string, string>,
+  cwd: string,
+): readonly (readonly [Part, string | undefined])[] {
+  const inPath = (name: string) => findInPath(name, pathFolders(variables.get('PATH'), cwd))
+  const below = (variable: string, name: string) => inFolder(cwd, `${variables.get(variable)}/${name}`)
+  return [
+    ['profile', below('_HERE_', 'nvcc.profile')],
+    ['libdevice', below('NVVMIR_LIBRARY_DIR', 'libdevice.10.bc')],
+    ['cicc', variables.has('CICC_PATH') ? below('CICC_PATH', 'cicc') : inPath('cicc')],
+    ...(['cudafe++', 'ptxas', 'fatbinary'] as const).map((part) => [part, inPath(part)] as const),
+  ]
 }
 
 /** It needs no headers, which a sandbox would lack. */
@@ -68,9 +88,9 @@ export const NVCC_TOOLCHAINS: ToolchainKind = {
   findOnDemand,
 }
 
-function findOnDemand(pathFolders: readonly string[]): readonly string[] {
+function findOnDemand(inPath: readonly string[]): readonly string[] {
   const toolkits = disk.namesIn('/usr/local').filter((name) => /^cuda(?:-|$)/.test(name))
-  const folders = [...pathFolders, ...toolkits.map((name) => `/usr/local/${name}/bin`), '/opt/cuda/bin']
+  const folders = [...inPath, ...toolkits.map((name) => `/usr/local/${name}/bin`), '/opt/cuda/bin']
   return process.platform === 'linux'
     ? folders.map((folder) => `${folder}/nvcc`).filter((path) => disk.exists(path))
     : []
@@ -78,14 +98,17 @@ function findOnDemand(pathFolders: readonly string[]): readonly string[] {
 
 /** Identifies a toolkit by the contents of its programs, wherever it is installed. */
 async function identify(
-  { processes, table, temporaryFolder: cwd }: ToolchainComponents,
+  components: ToolchainComponents,
   driver: string,
 ): Promise<IdentifiedToolchain<AnyToolchain> | undefined> {
   if (process.platform !== 'linux' || !isBinary(driver) || !(await hasText(driver, 'nvcc.profile'))) return undefined
-  const paths = filesOf(driver)
+  const { processes, table, temporaryFolder: cwd } = components
+  const paths = await locateFiles(components, driver)
   const files = paths.flatMap((path) => stampFile(path) ?? [])
   if (files.length < paths.length) throw broken(`its toolkit lacks ${paths.find((path) => !disk.exists(path))}`)
-  const script = (['cudafe++', 'cicc', 'ptxas', 'fatbinary'] as const).find((part) => !isBinary(partOf(driver, part)))
+  const script = (['cudafe++', 'cicc', 'ptxas', 'fatbinary'] as const).find(
+    (part) => !isBinary(partOf(driver, part, paths)),
+  )
   if (script !== undefined) throw broken(`its ${script} is a script`)
   const { stdout } = await askToIdentify(processes, [driver, '--version'], { cwd, env: {} })
   const [, version] = /^Cuda compilation tools, .* V([\d.]+)$/m.exec(stdout) ?? []
@@ -96,4 +119,21 @@ async function identify(
   const id = sha256(identity) as ToolchainId
   const toolchain = { id, version: `nvcc ${version}`, target: `${machine()}-linux-gnu`, driver }
   return { toolchain, identity, files, absent: [], configFolders: [], fromPath: [] }
+}
+
+/** nvcc is asked only if its parts are not in their usual places, because even a dry run needs a host compiler. */
+async function locateFiles(components: ToolchainComponents, driver: string): Promise<readonly string[]> {
+  if (filesOf(driver).every((path) => disk.exists(path))) return filesOf(driver)
+  const { processes, temporaryFolder: cwd } = components
+  const env = { PATH: components.pathFolders.join(':'), TMPDIR: cwd }
+  const { stderr } = await askToIdentify(processes, [driver, '--dryrun', ...PROBE.args], { cwd, env })
+  const variables = Array.from(
+    stderr.matchAll(/^#\$ (\w+)=(.*)$/gm),
+    ([, name = '', value = '']) => [name, value] as const,
+  )
+  const found = partsInUse(new Map(variables), cwd).flatMap(([, path]) => (path && disk.exists(path) ? path : []))
+  return filesOf(
+    driver,
+    found.map((path) => join(disk.realPath(dirname(path)) ?? '', basename(path))),
+  )
 }

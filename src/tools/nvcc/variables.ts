@@ -15,9 +15,9 @@ export function refusedNvccVariable(env: ReadonlyMap<string, string>): string | 
   return [...env.keys()].find((name) => REFUSED.test(name) && env.get(name) !== '')
 }
 
-/** Whether cicc or ptxas may read one of these variables. A worker gives them none. */
-export function changesDeviceSteps(env: ReadonlyMap<string, string>): boolean {
-  return [...env.keys()].some((name) => /^(?:NVVM|LIBNVVM|CICC|PTXAS)/.test(name))
+/** A variable that cicc or ptxas may read, if any. A worker gives them none. NVIDIA's images have versions as labels. */
+export function variableOfDeviceSteps(env: ReadonlyMap<string, string>): string | undefined {
+  return [...env.keys()].find((name) => /^(?:NVVM|LIBNVVM|CICC|PTXAS)(?!_VERSION$)/.test(name))
 }
 
 /** The variables that belong in the key, in sorted order. nvcc's profile can refer to any variable. */

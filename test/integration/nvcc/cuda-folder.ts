@@ -47,6 +47,12 @@ export class CudaFolder extends RepeatFolder {
     return askNode(this, 'jobs', isJobList)
   }
 
+  /** The job of a source, or of one of its steps, that started last. */
+  async latest(source: string): Promise<JobStatus> {
+    const jobs = (await this.jobs()).filter(({ subject }) => parseSubject(subject).source === source)
+    return jobs.toSorted((a, b) => +new Date(a.startedAt) - +new Date(b.startedAt)).at(-1) ?? assert.fail(source)
+  }
+
   /** The names of a source's steps that have had such a job. */
   async steps(source: string, counts: (job: JobStatus) => boolean): Promise<readonly string[]> {
     const steps = (await this.jobs()).filter((job) => job.subject.startsWith(`${source}: `) && counts(job))

@@ -5,8 +5,6 @@ import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { ifThere } from '../../../src/base/files/if-there.ts'
 import { MARKER_NAME } from '../../../src/execution/privacy/marker.ts'
-import { shellWords } from '../../../src/tools/nvcc/shell-words.ts'
-import { parseDeviceStep } from '../../../src/tools/nvcc/steps/device-step.ts'
 import { flushNodes, nodesReady } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
@@ -66,7 +64,7 @@ test("PyTorch's command line is cached, and so are calls with -dlto and -G", { s
   const folder = new CudaFolder(t, { 'a.cu': KERNEL })
   const torch = `${NVCC} --generate-dependencies-with-compile --dependency-output a.d -DSTEP=1 '-DABI="_gcc"' \
     -isystem . -D__CUDA_NO_HALF_OPERATORS__ --expt-relaxed-constexpr --compiler-options "'-fPIC'" \
-    -gencode=arch=compute_80,code=sm_80 --threads 2 -std=c++17 -c a.cu -o a.o`
+    -gencode=arch=compute_80,code=sm_80 --threads 2 -std=c++17 -c -c a.cu -o a.o`
   assert.deepEqual(await folder.missThenHit(torch), await folder.plain(torch))
   // Without -MD, nvcc is asked for its inputs afterwards.
   await folder.missThenHit('nvcc -arch=sm_80 -DSTEP=1 -dlto -MMD -MP -dc a.cu')
@@ -99,19 +97,6 @@ test('errors are reported as without hgbuild, and calls that are not understood 
     const call = `nvcc ${options} stop.cu`
     assert.deepEqual(await folder.served(call, env), { place, outcome: await folder.plain(call, env) })
   }
-})
-
-test('the steps are understood with the options that change their command lines', { skip }, async (t) => {
-  const folder = new CudaFolder(t, { 'a.cu': '' })
-  const options = `-frandom-seed=1 -ftemplate-backtrace-limit=3 -ftemplate-depth=99 -static-global-template-stub=false \
-    -restrict -extra-device-vectorization -Wreorder -Wext-lambda-captures-this -Werror=all-warnings -Ofc=min -jtd=50 \
-    -device-stack-protector=true -keep-device-functions -brief-diag=true -use_fast_math -maxrregcount=32 -rdc=true \
-    -Xptxas=--register-usage-level=3,-warn-double-usage,-suppress-stack-size-warning`
-  const { stderr } = await folder.plain(`nvcc --dryrun -arch=sm_80 ${options} -c a.cu`)
-  const steps = [...stderr.matchAll(/^#\$ (?:"\$CICC_PATH\/(cicc)"|(cicc|ptxas)) (.*)$/gm)]
-  assert.equal(steps.length, 2, stderr)
-  for (const [line, byPath, byName, args = ''] of steps)
-    assert.notEqual(parseDeviceStep([byPath ?? byName ?? '', ...(shellWords(args) ?? [])]), undefined, line)
 })
 
 test('a relative path to nvcc stays in the names of its headers', { skip }, async (t) => {

@@ -73,6 +73,25 @@ test('a worker with the same toolkit in another directory runs the slow steps', 
     assert.deepEqual(await stepsOf('open.cu'), all)
   })
 
+  await t.test("line tables are those of a plain run, also in NVIDIA's images and through a symlink", async () => {
+    folder.write('real/deep/lines.cu', `#include "../lines.h"\n${kernel('*a = next(a);')}`)
+    folder.write('real/lines.h', '__device__ int next(int *a) { return atomicAdd(a, 1); }\n')
+    await folder.run('ln', '-s', '../real/deep', 'p/link')
+    const env = { NVVM_VERSION: '13.0.88', LIBRARY_PATH: '/usr/local/cuda/lib64/stubs', BASH_ENV: '/dev/null' }
+    const compare = async (options: string) => {
+      const call = `nvcc ${options} -lineinfo --split-compile=2 -MD -c lines.cu -o ../../p/a.o`
+      const plain = await folder.plain(`cd link && ${call}`, env)
+      assert.equal(plain.exitCode, 0, plain.stderr)
+      assert.deepEqual(await folder.plain(`cd link && hgbuild -q --no-fallback ${call}`, env), plain)
+    }
+    await compare(BOTH)
+    assert.deepEqual(await stepsOf('lines.cu'), all)
+    await folder.run('touch', '-t', '200101010000', 'real/lines.h')
+    await compare(BOTH)
+    await compare('-arch=sm_80 -rdc=true')
+    assert.equal((await folder.latest('lines.cu: ptxas for sm_80')).reason, 'cuda-debug-info')
+  })
+
   await t.test('warnings come in the same order', async () => {
     assert.match((await expectAsPlain('warns.cu')).stderr, /\[800\].*\[900\]/s)
     assert.deepEqual(await stepsOf('warns.cu'), all)

@@ -15,7 +15,7 @@ import { RecentClients } from '../../../src/scheduler/peers/recent-clients.ts'
 import type { Toolchain, ToolchainId } from '../../../src/toolchain/toolchain.ts'
 import { ccRules } from '../../../src/tools/cc/worker/compile-rules.ts'
 import { TIDY_RULES } from '../../../src/tools/clang-tidy/tidy-requests.ts'
-import { NVCC_RULES } from '../../../src/tools/nvcc/steps/step-rules.ts'
+import { nvccRules } from '../../../src/tools/nvcc/steps/step-rules.ts'
 import { RUSTC_RULES } from '../../../src/tools/rustc/rustc-rules.ts'
 import { compileRequests } from '../../../src/worker/compile-requests.ts'
 import { LentSlots } from '../../../src/worker/lent-slots.ts'
@@ -132,7 +132,7 @@ export function workerBench({
     cc: ccRules({ clock, ltoCompilers: { digestOf: async () => LTO1 } }),
     'clang-tidy': TIDY_RULES,
     rustc: RUSTC_RULES,
-    nvcc: NVCC_RULES,
+    nvcc: nvccRules(() => []),
   }
   const compiles = compileRequests({
     rulesOf: (driver) => rules[toolOf(driver)],

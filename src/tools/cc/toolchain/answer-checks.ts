@@ -68,7 +68,10 @@ export class AnswerChecks {
     this.#components = components
   }
 
-  /** `query` must run the driver through the processes that it is given, and return plain data. `key` identifies it. */
+  /**
+   * `query` must return plain data, and `key` identifies it. It runs all its programs through the processes that it is given,
+   * or none: then it is asked again in each build.
+   */
   async ask<T>(
     { key, processes, ...use }: AnswerUse & { readonly key: string; readonly processes: ToolchainProcesses },
     query: (processes: ToolchainProcesses) => Promise<T>,
@@ -86,7 +89,7 @@ export class AnswerChecks {
     })
     const { observer } = this.#components
     const check =
-      observer && runs.every((accesses) => accesses !== undefined)
+      observer && runs.length > 0 && runs.every((accesses) => accesses !== undefined)
         ? this.#byPaths(observer, runs.flat(), began)
         : this.#byBuild(sha256(JSON.stringify([key, answer])), number)
     check.holds(use) // The other launchers of this build need not wait for a second call.

@@ -3,7 +3,6 @@ import { isGuarded, NOTHING_MORE } from '../../../action/shown-paths.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
-import { subjectOf } from '../../../base/programs/tool-names.ts'
 import type { Moment } from '../../../cache/cacheable.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { pathsIn } from '../../../cache/inputs/input-paths.ts'
@@ -18,8 +17,9 @@ import type { PeerId } from '../../../protocols/mesh.ts'
 import type { CostSample } from '../../../scheduler/placing/job-costs.ts'
 import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
 import { readerOf } from '../messages.ts'
-import { filesOf } from '../toolkit.ts'
+import type { Refusal } from '../nvcc-command.ts'
 import type { DeviceProgram, DeviceStep } from './device-step.ts'
+import { withSourceStamps } from './line-tables.ts'
 import { stepIdentity } from './step-identity.ts'
 import { STEP_RESOURCES } from './step-rules.ts'
 
@@ -29,11 +29,14 @@ const COSTS: Readonly<Record<DeviceProgram, CostSample>> = {
   ptxas: { cpuMs: 2_000, bytes: 1_000_000, compiles: 1 },
 }
 
+/** Such code has a section that is named after a hash of the PTX, which the stamps of its sources would change. */
+const RELOCATABLE = /^(?:-c|--compile-only|-ewp|--extensible-whole-program|-astoolspatch|--compile-as-tools-patch)$/
+
 export interface DevicePlanInit {
   readonly step: DeviceStep
   readonly toolchain: AnyToolchain
-  /** As the call of nvcc names it. */
-  readonly source: string
+  readonly parts: readonly string[]
+  readonly subject: string
   /** The call of nvcc, in whose plan the toolkit was checked. */
   readonly whole: Call
 }
@@ -42,18 +45,23 @@ export interface DevicePlanInit {
 export function planDeviceStep(
   components: ToolComponents,
   call: Call,
-  { step, toolchain, source, whole }: DevicePlanInit,
-): Planned | undefined {
-  const { program, args, inputs, outputs, architecture } = step
+  { step, toolchain, parts, subject, whole }: DevicePlanInit,
+): Planned | Refusal {
+  const { program, args, inputs, outputs } = step
   const { cwd } = call.hello
-  if ([cwd, ...inputs, ...outputs].some((path) => isGuarded(path, NOTHING_MORE))) return undefined
-  const contents = inputs.flatMap((path) => disk.read(path, INPUT_MAX_BYTES) ?? [])
-  if (contents.length < inputs.length) return undefined
+  const guarded = [cwd, ...inputs, ...outputs].find((path) => isGuarded(path, NOTHING_MORE))
+  if (guarded !== undefined) return { reason: 'extra-input', cause: guarded }
+  const [code, ...others] = inputs.flatMap((path) => disk.read(path, INPUT_MAX_BYTES) ?? [])
+  if (code === undefined || others.length + 1 < inputs.length) return { reason: 'input-too-large' }
+  const examinesSources = program === 'ptxas' && step.hasLineTables
+  const stamped = examinesSources ? withSourceStamps(components.treeFiles, code) : { bytes: code, sources: [] }
+  if ('reason' in stamped) return stamped
+  const contents = [stamped.bytes, ...others]
+  const localCause = examinesSources ? args.find((arg) => RELOCATABLE.test(arg)) : undefined
   const files = contents.map(
     (bytes, at): TreeFile => ({ path: inputs[at] ?? '', digest: sha256(bytes), bytes: bytes.length, mtimeSeconds: 0 }),
   )
   const tree = { files, links: [], folders: [cwd], absent: [] }
-  const subject = subjectOf(`${source}: ${program} for ${architecture}`, 'nvcc')
   const identity = stepIdentity({ step, toolchain: toolchain.id, cwd, files, contents })
   // A guess's step may wait until its build asks for it, so nobody must wait for that step.
   const lookup = whole.guess === undefined ? 'exclusive' : 'mesh'
@@ -80,13 +88,13 @@ export function planDeviceStep(
       identity,
     },
     policy: {
-      where: 'any',
+      ...(localCause ? { where: 'local', localReason: 'cuda-debug-info', localCause } : { where: 'any' }),
       priority: 'build',
       retries: true,
       hedges: call.options.peer === undefined,
       cache: identity && { lookup, store: 'now' },
     },
-    caching: cachingPlan(components, step, toolchain, whole.began),
+    caching: cachingPlan(components, step, { files: stamped.sources, probed: parts }, whole.began),
     reader: readerOf(call),
     remote: {
       placement: (job) => ({ ...job, only: peersWithToolkit(components, toolchain) }),
@@ -100,15 +108,15 @@ export function planDeviceStep(
   }
 }
 
-/** Only nvcc writes a step's inputs, before the step starts. So the toolkit is all that can change. */
+/** Only nvcc writes a step's inputs, before the step starts. So only the toolkit and the sources of line tables can change. */
 function cachingPlan(
   components: ToolComponents,
   step: DeviceStep,
-  { driver }: AnyToolchain,
+  { files, probed }: { readonly files: readonly string[]; readonly probed: readonly string[] },
   began: Moment,
 ): CachingPlan {
   const check = new InputCheck(components, began)
-  const paths = () => ({ files: [], probed: pathsIn('/', filesOf(driver)) })
+  const paths = () => ({ files: pathsIn('/', files), probed: pathsIn('/', probed) })
   return {
     watchInputs: () => check.watch(paths()),
     async objection({ result, readFrom }) {

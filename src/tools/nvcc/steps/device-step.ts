@@ -1,7 +1,7 @@
 import { isNormalPath } from '../../../base/paths/normal-path.ts'
 import { PTXAS_OPTIONS } from '../options.ts'
 
-/** A run of cicc or ptxas that reads and writes only the files that it names. */
+/** A run of cicc or ptxas, with the files that it names. */
 export interface DeviceStep {
   readonly program: DeviceProgram
   readonly args: readonly string[]
@@ -9,6 +9,9 @@ export interface DeviceStep {
   readonly inputs: readonly string[]
   readonly outputs: readonly string[]
   readonly architecture: string
+  readonly hasLineTables: boolean
+  /** The arguments that the allowlist lacks. With any, it may use more files. */
+  readonly unlisted: readonly string[]
 }
 
 export type DeviceProgram = keyof typeof SYNTAX
@@ -24,7 +27,7 @@ function anyOf(options: string): RegExp {
   return new RegExp(`^(?:${options.trim().split(/\s+/).join('|')})$`)
 }
 
-/** Debug information and line tables are missing on purpose: ptxas then examines the sources. */
+/** Full debug information is missing on purpose: it has the names of temporary files. */
 const SYNTAX = {
   cicc: {
     flags: anyOf(String.raw`
@@ -34,9 +37,11 @@ const SYNTAX = {
       -m64 --no-version-ident -(?:ftz|prec_div|prec_sqrt|fmad)=[01] -fast-math --gen_div_approx_ftz -tused -O[0-3]
       --context_limit=\d+ --host-stub-linkage-explicit -kernel-params-are-restrict -extra-device-vectorization
       --unicode_source_kind=[\w-]+ --Ofast-compile=\w+ -jump-table-density=\d+ --device-stack-protector=(?:true|false)
-      --keep-device-functions --brief_diagnostics`),
+      --keep-device-functions --brief_diagnostics --simt-only -generate-line-info -lto -gen-opt-lto -inline-info
+      --no_host_device_(?:initializer_list|move_forward) --partial-link`),
     valued: {
       '-arch': 'word',
+      '-split-compile': 'word',
       '-maxreg': 'word',
       '--diag_suppress': 'word',
       '--diag_warn': 'word',
@@ -56,18 +61,25 @@ const SYNTAX = {
   },
   ptxas: {
     flags: anyOf(String.raw`
-      -arch=sm_\w+ -m64 --compile-only --Ofast-compile=\w+ --device-stack-protector=(?:true|false) ${PTXAS_OPTIONS.join(' ')}`),
-    valued: { '-o': 'output' },
+      -arch=sm_\w+ -m64 --generate-line-info -e=[\w+.,-]+ ${PTXAS_OPTIONS.join(' ')}`),
+    valued: { '--fmad': 'word', '-o': 'output' },
   },
 } satisfies Record<string, Syntax>
 
-const VALUES = { word: /^\w[\w,]*$/, name: /^[^-@\0][^\0]*$/, input: /^\//, output: /^\// } as const
+const VALUES = { word: /^\w[\w+.,-]*$/, name: /^[^-@\0][^\0]*$/, input: /^\//, output: /^\// } as const
 
 /** Parses a program's name and arguments, from nvcc or from a peer. Undefined unless the allowlist has all of them. */
-export function parseDeviceStep([program, ...args]: readonly string[]): DeviceStep | undefined {
+export function parseDeviceStep(argv: readonly string[]): DeviceStep | undefined {
+  const step = readDeviceStep(argv)
+  return step?.unlisted.length === 0 ? step : undefined
+}
+
+/** The same, with any options. Undefined if its files or its architecture are unclear. */
+export function readDeviceStep([program, ...args]: readonly string[]): DeviceStep | undefined {
   if (program !== 'cicc' && program !== 'ptxas') return undefined
   const { flags, valued }: Syntax = SYNTAX[program]
   const code: string[] = []
+  const unlisted: string[] = []
   const named: Record<keyof typeof VALUES, string[]> = { input: [], output: [], name: [], word: [] }
   for (let at = 0; at < args.length; at += 1) {
     const arg = args[at] ?? ''
@@ -78,12 +90,14 @@ export function parseDeviceStep([program, ...args]: readonly string[]): DeviceSt
       if (!VALUES[kind].test(value)) return undefined
       named[kind].push(value)
     } else if (arg.startsWith('/')) code.push(arg)
-    else if (!flags.test(arg)) return undefined
+    else if (!flags.test(arg)) unlisted.push(arg)
   }
   const inputs = [...code, ...named.input]
   const files = [...inputs, ...named.output]
-  const architecture = args.map((arg) => /^(?:-arch=)?((?:sm|compute)_\w+)$/.exec(arg)?.[1]).find(Boolean)
+  const architecture = args.map((arg) => /^(?:-arch=)?((?:sm|compute|lto)_\w+)$/.exec(arg)?.[1]).find(Boolean)
   const arePlain = files.every((path) => isNormalPath(path) && !path.includes('\0'))
   if (code.length !== 1 || !args.includes('-o') || !arePlain || new Set(files).size < files.length) return undefined
-  return architecture === undefined ? undefined : { program, args, inputs, outputs: named.output, architecture }
+  if (architecture === undefined) return undefined
+  const hasLineTables = args.some((arg) => /^--?generate-line-info$/.test(arg))
+  return { program, args, inputs, outputs: named.output, architecture, hasLineTables, unlisted }
 }

@@ -33,7 +33,7 @@ static bool is_slow(const char *command) {
   for (size_t i = 0; i < sizeof STARTS / sizeof *STARTS; i++) {
     if (strncmp(command, STARTS[i], strlen(STARTS[i])) == 0) return true;
   }
-  return strstr(command, " -c -x c++ ") != NULL;
+  return strstr(command, " -c -x c++ ") != NULL || strstr(command, " -c -x c ") != NULL;
 }
 
 static bool names_program(const char *variable) {

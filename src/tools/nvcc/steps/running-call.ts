@@ -1,20 +1,21 @@
 import { basename } from 'node:path'
 import { type Slot, Slots } from '../../../base/async/slots.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
-import { inFolder } from '../../../base/paths/file-name.ts'
-import type { Planned, RunPart } from '../../../contract/tool.ts'
+import { subjectOf } from '../../../base/programs/tool-names.ts'
+import type { Planned, RunPart, Untouched } from '../../../contract/tool.ts'
 import type { Call, LauncherCall, LocalLimit } from '../../../execution/calls/call.ts'
 import type { ChildRequest, ChildResult, LauncherConnection } from '../../../execution/calls/launcher-connection.ts'
-import { slotFor } from '../../../execution/calls/suspension.ts'
 import { disk } from '../../../inputs/reads.ts'
 import type { CompileSize } from '../../../scheduler/placing/job-costs.ts'
-import { pathFolders } from '../../../toolchain/program-folders.ts'
-import { findInPath } from '../../../toolchain/toolchain-driver.ts'
+import { CAUSE_MAX_LENGTH } from '../../cc/calls/invocation.ts'
+import { findProgram } from '../host-compiler.ts'
+import { isNeverColoured } from '../messages.ts'
+import type { Refusal } from '../nvcc-command.ts'
 import type { NvccComponents, ScannedCall } from '../scan-call.ts'
 import { partOf } from '../toolkit.ts'
-import { changesDeviceSteps, temporaryFolderOf } from '../variables.ts'
+import { temporaryFolderOf, variableOfDeviceSteps } from '../variables.ts'
 import { planDeviceStep } from './device-plan.ts'
-import { parseDeviceStep } from './device-step.ts'
+import { type DeviceStep, readDeviceStep } from './device-step.ts'
 import { planHostStep } from './host-plan.ts'
 import type { StepMemory } from './step-memory.ts'
 
@@ -57,13 +58,13 @@ export class RunningCall {
    */
   async run(request: ChildRequest, run: LauncherConnection['run']): Promise<ChildResult | undefined> {
     const { call, scanned } = this.#init
-    const { hasThreads, printsStatistics, recordsTimes } = scanned.command
+    const { hasThreads, printsStatistics, hasDeviceDebug } = scanned.command
     const { dispatcher, ownSlots } = this.#components
     // Local steps run one at a time, so this machine adds one thread at most.
     const slots = Math.min(1, ownSlots()) + dispatcher.slotsFor(scanned.toolchain.id)
     const threads = Math.min(scanned.architectures, slots)
     const isSafe = NEEDS_NO_QUOTES.test(temporaryFolderOf(call.hello.cwd, call.env))
-    if (threads < 2 || !isSafe || hasThreads || printsStatistics || recordsTimes) return run(request)
+    if (threads < 2 || !isSafe || hasThreads || printsStatistics || hasDeviceDebug) return run(request)
     const parallel = { printed: '', hasReachedHostCode: false }
     this.#parallel = parallel
     const onOutput = (_: unknown, bytes: Uint8Array) => {
@@ -71,7 +72,9 @@ export class RunningCall {
     }
     const argv = [...request.argv, `--threads=${threads}`]
     const child = await run({ ...request, argv, onOutput })
-    const isAsPlain = child?.exitCode === 0 && !this.#isSpoiled()
+    // With threads, the steps print to files, and so without colours.
+    const lacksColours = call.hello.stderrIsTerminal && child !== undefined && !isNeverColoured(child.stderr)
+    const isAsPlain = child?.exitCode === 0 && !this.#isSpoiled() && !lacksColours
     this.#parallel = undefined
     return isAsPlain ? child : run(request)
   }
@@ -82,18 +85,18 @@ export class RunningCall {
 
   /** Runs one step, and ends its launcher. The step's arguments begin with its program. */
   async serve(inner: LauncherCall, run: RunPart): Promise<void> {
-    const { launcher, hello } = inner
+    const { launcher } = inner
     // A failed step ends nvcc, which then removes its temporary files. A signal would leave them.
     if (this.#isSpoiled()) return void (await launcher.exit(1))
     this.#init.slot.release()
     const planned = await this.#plan(inner)
-    const localLimit = this.#localLimit(planned?.action.size)
-    if (planned !== undefined) return run({ ...inner, localLimit }, async () => planned)
-    const runLocally = async () => {
-      const slot = await slotFor(launcher, this.#components.localSlots)
-      await launcher.become([hello.compiler, ...hello.args]).finally(() => slot.release())
-    }
-    await localLimit.hold(runLocally, launcher.closed)
+    const localLimit = this.#localLimit(planned.kind === 'action' ? planned.action.size : undefined)
+    // Like nvcc itself, a step that no peer could take runs even with `--no-fallback`.
+    const fallback = inner.options.fallback || planned.kind === 'untouched' || planned.policy.where === 'local'
+    await run({ ...inner, options: { ...inner.options, fallback }, localLimit }, async (step) => {
+      if (planned.kind === 'untouched') this.#components.privacy.inherit(step, this.#init.call)
+      return planned
+    })
   }
 
   /** Nothing is known or learned about the memory of a step without a plan, so it runs when it would in the plain build. */
@@ -109,24 +112,39 @@ export class RunningCall {
     }
   }
 
-  /** Undefined for a step that has to run locally. */
-  async #plan(inner: Call): Promise<Planned | undefined> {
+  async #plan(inner: Call): Promise<Planned | Untouched> {
     const { call, scanned } = this.#init
-    const { toolchain, command, runs } = scanned
+    const { called, compiler } = scanned.runs[0]
     const { hello, env } = inner
-    const [program = '', ...args] = hello.args
-    const path = program.includes('/')
-      ? inFolder(hello.cwd, program)
-      : findInPath(program, pathFolders(env.get('PATH'), hello.cwd))
-    if (path === runs[0].compiler && this.#parallel) this.#parallel.hasReachedHostCode = true
-    if (path === undefined || this.#components.privacy.ofJob({ call })) return undefined
-    if (path === runs[0].compiler) {
-      const host = { ...inner, hello: { ...hello, compiler: path, tool: program, args } }
-      return planHostStep(this.#components, host, command.source)
-    }
-    const step = parseDeviceStep([basename(path), ...args])
-    if (step === undefined || changesDeviceSteps(call.env)) return undefined
-    if (disk.realPath(path) !== disk.realPath(partOf(toolchain.driver, step.program))) return undefined
-    return planDeviceStep(this.#components, inner, { step, toolchain, source: command.source, whole: call })
+    const [tool = '', ...args] = hello.args
+    const path = findProgram(tool, hello.cwd, env)
+    if (path === called && this.#parallel) this.#parallel.hasReachedHostCode = true
+    const step = readDeviceStep([basename(tool), ...args])
+    const name = path === called ? 'host code' : step ? `${step.program} for ${step.architecture}` : basename(tool)
+    const subject = subjectOf(`${scanned.command.source}: ${name}`, 'nvcc')
+    const reason = this.#components.privacy.ofJob({ call })
+    let planned: Planned | Refusal
+    if (reason !== undefined) planned = { reason }
+    else if (path === called)
+      planned = await planHostStep(this.#components, { ...inner, hello: { ...hello, compiler, tool, args } }, subject)
+    else if (step === undefined || path === undefined) planned = { reason: 'cuda-steps-unknown', cause: name }
+    else
+      planned =
+        this.#refusal(step, path) ?? planDeviceStep(this.#components, inner, { ...scanned, step, subject, whole: call })
+    if (!('reason' in planned)) return planned
+    const cause = planned.cause?.slice(0, CAUSE_MAX_LENGTH)
+    // The call of nvcc has claimed the object.
+    return { kind: 'untouched', subject, isCompile: true, reason: planned.reason, cause, light: false, outputs: [] }
+  }
+
+  #refusal({ program, unlisted }: DeviceStep, path: string): Refusal | undefined {
+    const { call, scanned } = this.#init
+    const variable = variableOfDeviceSteps(call.env)
+    if (variable !== undefined) return { reason: 'environment', cause: variable }
+    if (disk.realPath(path) !== disk.realPath(partOf(scanned.toolchain.driver, program, scanned.parts)))
+      return { reason: 'other-programs', cause: path }
+    if (unlisted.includes('-g')) return { reason: 'cuda-debug-info', cause: '-G' }
+    if (unlisted.includes('--gen_module_id_file')) return { reason: 'cuda-module-id' }
+    return unlisted.length > 0 ? { reason: 'unknown-option', cause: unlisted[0] } : undefined
   }
 }

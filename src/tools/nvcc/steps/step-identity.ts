@@ -32,15 +32,20 @@ export function stepIdentity({ step, toolchain, cwd, files, contents }: StepIden
   const temporaries = args.filter((arg) => basename(arg).startsWith(TEMPORARY))
   const hasOtherFiles = [...step.inputs, ...outputs].some((path) => !temporaries.includes(path))
   // Results are edited byte by byte, and code for link-time optimization is not text.
-  if (hasOtherFiles || args.includes('-olto') || temporaries.some((path) => /[^ -~]/.test(path))) return undefined
+  if (
+    hasOtherFiles ||
+    args.includes('-olto') ||
+    args.includes('-lto') ||
+    temporaries.some((path) => /[^ -~]/.test(path))
+  )
+    return undefined
   if (contents.some((bytes) => asBuffer(bytes).includes(TEMPORARY))) return undefined
   const names = placeholdersFor(temporaries)
   const neutral = (text: string) => movedText(text, names)
   const description = {
     toolchain,
     compiler: program,
-    // cicc is told the name of the source, which may be relative.
-    cwd: program === 'cicc' ? cwd : '',
+    cwd: mayRecordDirectory(step) ? cwd : '',
     args: args.map(neutral),
     env: [],
     tree: { files: files.map((file) => ({ ...file, path: neutral(file.path) })), links: [], folders: [] },
@@ -60,6 +65,12 @@ export function stepIdentity({ step, toolchain, cwd, files, contents }: StepIden
     },
     fromStored: (result) => renamed(step, result, ownNames, reversed(names)),
   }
+}
+
+/** cicc is told the name of the source, which may be relative, and completes the names in its line tables. */
+function mayRecordDirectory({ program, args, hasLineTables, unlisted }: DeviceStep): boolean {
+  const isAbsolute = args.some((arg, at) => args[at - 1] === '--orig_src_file_name' && arg.startsWith('/'))
+  return unlisted.length > 0 || (program === 'cicc' && (hasLineTables || !isAbsolute))
 }
 
 /** Longer names come first, because a path ends in its base name, and one name may begin with another. */

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Resources } from '../../../action/resources.ts'
 import type { WorkerRules } from '../../../contract/worker-rules.ts'
+import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
 import { refused } from '../../../worker/worker-tool.ts'
 import { partOf } from '../toolkit.ts'
 import { parseDeviceStep } from './device-step.ts'
@@ -14,7 +15,7 @@ export const STEP_RESOURCES: Resources = {
 }
 
 /** A worker runs only cicc and ptxas of a toolkit. nvcc itself would hand a peer's arguments to a shell. */
-export const NVCC_RULES: WorkerRules = {
+export const nvccRules = (partsOf: (toolchain: AnyToolchain) => readonly string[]): WorkerRules => ({
   resources: STEP_RESOURCES,
 
   refusal({ args, env, input, outputs, format, earlyOutput }, _, tree) {
@@ -28,14 +29,14 @@ export const NVCC_RULES: WorkerRules = {
 
   ignoresLocation: () => true,
 
-  async run({ args, cwd, outputs }, { toolchain: { driver }, runner, ended }, placed, signal) {
+  async run({ args, cwd, outputs }, { toolchain, runner, ended }, placed, signal) {
     const step = parseDeviceStep(args)
     if (step === undefined) throw refused('arguments-refused')
-    const compiler = partOf(driver, step.program)
+    const compiler = partOf(toolchain.driver, step.program, partsOf(toolchain))
     const result = await runner.run({ ...placed, compiler, args: step.args, cwd, env: [], outputs }, signal)
     // An error in the code says nothing about this machine.
     const isReported = result.exitCode !== undefined && /\berror\b|fatal/.test(Buffer.from(result.stderr).toString())
     if (!(await ended(isReported ? 0 : result.exitCode))) throw refused('toolchain-missing')
     return result
   },
-}
+})

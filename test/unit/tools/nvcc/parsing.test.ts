@@ -29,12 +29,14 @@ test("CMake's command line is a compile with a dependency file", () => {
     source: 'a.cpp',
     output: 'a.o',
     dependencies: { path: 'a.o.d', listsAll: true },
-    mode: '-c',
+    product: 'object',
+    modes: ['-c'],
     options: options.split(' '),
     optionsFiles: [{ path: 'i.rsp', text: '-I"a b"\n' }],
     forwarded: ['-fPIC'],
     hostCompiler: 'g++',
     recordsTimes: false,
+    hasDeviceDebug: false,
     isNative: false,
     hasThreads: false,
     printsStatistics: false,
@@ -43,18 +45,26 @@ test("CMake's command line is a compile with a dependency file", () => {
 
 test('calls whose inputs or outputs are not known are refused', () => {
   const refused = {
-    'not-a-compile': ['a.cu', '-dlink a.o', '-ptx a.cu', '--version'],
-    'unknown-language': ['-c a.cpp', '-c -x c++ a.cu'],
+    'not-a-compile': ['a.cu', '-dlink a.o', '-E a.cu', '--version'],
+    'unknown-language': ['-c a.ptx'],
+    'cuda-host-source': ['-c a.cpp', '-c -x c++ a.cu'],
     'several-sources': ['-c a.cu b.cu'],
     'response-file': ['-c a.cu -optf absent'],
     'no-source': ['-c', '-c $a.cu'],
     'unknown-option': [
       ...['--keep', '-ltoir', '-lib', '-odir x', '-E', '-fdevice-time-trace=x', '-Xptxas -o,x', '-Xcudafe --x'],
-      ...['-o a.o -o b.o', '-MF a.d', '-dc', '-std=$(id)', '-I'],
+      ...['-o a.o -o b.o', '-MF a.d', '-M -MD', '-ptx -cubin', '-std=$(id)', '-I'],
     ].map((option) => `-c a.cu ${option}`),
   }
   for (const [reason, lines] of Object.entries(refused))
     for (const line of lines) assert.equal(reasonOf(line), reason, line)
+})
+
+test('options may be repeated, and threads are left out of the dry run', () => {
+  const command = parse('-c -c -dc -MD -MD -x cu -x=cu --threads 4 -t2 -Xfatbin=--compress-level=3 a.cu')
+  assert('modes' in command)
+  assert.deepEqual(command.modes, ['-c', '-c', '-dc'])
+  assert.deepEqual(command.options, ['-x', 'cu', '-x=cu', '-Xfatbin=--compress-level=3'])
 })
 
 test('the allowlist also applies to options files and variables', () => {

@@ -4,16 +4,18 @@ import type { SyncFiles } from '../../../../src/base/files/sync-files.ts'
 import type { RunnableToolchain } from '../../../../src/contract/worker-rules.ts'
 import type { CompileRequest } from '../../../../src/protocols/compile.ts'
 import { parseDeviceStep } from '../../../../src/tools/nvcc/steps/device-step.ts'
-import { NVCC_RULES } from '../../../../src/tools/nvcc/steps/step-rules.ts'
+import { nvccRules } from '../../../../src/tools/nvcc/steps/step-rules.ts'
 import { SimRandom } from '../../../sim/random.ts'
 
 const PTXAS = 'ptxas -arch=sm_80 -m64 /tmp/a.ptx -o /tmp/a.cubin'.split(' ')
-const CICC = 'cicc --c++17 -arch compute_80 --module_id_file_name /tmp/id /tmp/a.ii -o /tmp/a.ptx'.split(' ')
+const CICC = 'cicc --c++17 --simt-only -arch compute_80 --module_id_file_name /tmp/id /tmp/a.ii -o /tmp/a.ptx'.split(
+  ' ',
+)
 
 function refusalOf(changes: Partial<CompileRequest>, paths = ['/tmp/a.ptx']) {
   const request = { args: PTXAS, env: [], outputs: ['/tmp/a.cubin'], input: { kind: 'tree' }, ...changes }
   const tree = { files: paths.map((path) => ({ path })), folders: [] }
-  return NVCC_RULES.refusal(request as CompileRequest, {} as RunnableToolchain, tree, {} as SyncFiles)
+  return nvccRules(() => []).refusal(request as CompileRequest, {} as RunnableToolchain, tree, {} as SyncFiles)
 }
 
 test('a step names its inputs and outputs', () => {

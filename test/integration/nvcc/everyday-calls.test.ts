@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { MARKER_NAME } from '../../../src/execution/privacy/marker.ts'
+import { programsMissing } from '../../lab/support.ts'
+import { cudaMissing } from '../../setup/cuda-toolkit.ts'
+import { CudaFolder } from './cuda-folder.ts'
+import { addDebianToolkit } from './linked-toolkit.ts'
+
+const skip = cudaMissing() || programsMissing('g++', 'strip', 'script')
+const KERNEL = '__global__ void add(int *a) { *a += 1; }\n'
+
+test('the calls of everyday builds are cached', { skip }, async (t) => {
+  const folder = new CudaFolder(t, {
+    'a.cu': `#include "a.h"\n${KERNEL}`,
+    'a.h': '',
+    'b.h': '',
+    'warns.cu': `${KERNEL}void warns() { int unused; }\n`,
+    'host.cpp': 'int twice(int n) { return 2 * n; }\n',
+    'host.c': 'int half(int n) { return n / 2; }\n',
+    'private.cpp': '#include "inner/header.h"\n',
+    'inner/header.h': 'int main() {}\n',
+    [`inner/${MARKER_NAME}`]: '',
+  })
+  /** The place of the latest job with this subject: `cache`, or the reason for a local run. */
+  const placeOf = async (source: string) => {
+    const job = await folder.latest(source)
+    return job.cache === null ? job.reason : 'cache'
+  }
+
+  await t.test("NCCL's list of dependencies, until a header changes", async () => {
+    const call = 'nvcc -arch=sm_80 -Xptxas -maxrregcount=96 -Xfatbin -compress-all -MM -dc a.cu'
+    assert.deepEqual(await folder.missThenHit(call), await folder.plain(call))
+    folder.write('p/a.h', '#include "b.h"\n')
+    assert.deepEqual(await folder.served(call), { place: 'cuda', outcome: await folder.plain(call) })
+  })
+
+  await t.test('device code alone', async () => {
+    const call = 'nvcc -arch=sm_80 -ptx -MD a.cu && cat a.ptx && rm a.ptx'
+    assert.deepEqual(await folder.missThenHit(call), await folder.plain(call))
+    assert((await folder.jobs()).some(({ reason }) => reason === 'cuda-in-one-piece'))
+  })
+
+  await t.test('C and C++ sources, which only the host compiler sees', async () => {
+    for (const source of ['host.cpp', 'host.c']) {
+      const call = `nvcc -arch=sm_80 -O2 -MD -c ${source} -o a.o`
+      const plain = await folder.plain(call)
+      for (const place of ['no-peers', 'cache']) {
+        assert.deepEqual(await folder.plain(`hgbuild -q ${call}`), plain)
+        const jobs = (await folder.jobs()).filter(({ subject }) => subject === source)
+        assert(
+          jobs.some(({ cache, reason }) => (cache === null ? reason : 'cache') === place),
+          JSON.stringify(jobs),
+        )
+      }
+    }
+  })
+
+  await t.test('the object of such a source is private if one of its headers is', async () => {
+    const linkOf = async (name: string) => {
+      await folder.plain(`hgbuild -q nvcc -arch=sm_80 -c ${name}.cpp`)
+      return (await folder.served(`g++ -shared host.c ${name}.o -o ${name}.so`)).place
+    }
+    assert.deepEqual([await linkOf('host'), await linkOf('private')], ['no-peers', 'local-only'])
+  })
+
+  await t.test('in a new build directory, unless a relative path is searched', async () => {
+    const placeIn = async (directory: string, options = '') => {
+      const call = `nvcc -arch=sm_80 ${options} -MD -c ${folder.path}/p/a.cu -o a.o && mv a.o a.d ..`
+      const run = (prefix: string) => folder.plain(`mkdir -p ${directory} && cd ${directory} && ${prefix} ${call}`)
+      const ours = await run('hgbuild -q')
+      const place = await placeOf(`${folder.path}/p/a.cu`)
+      if (place === 'cache') assert.deepEqual(ours, await run(''))
+      return place
+    }
+    assert.deepEqual([await placeIn('one'), await placeIn('other')], ['cuda', 'cache'])
+    assert.deepEqual([await placeIn('one', '-I..'), await placeIn('other', '-I..')], ['cuda', 'cuda'])
+    assert.equal(await placeOf(`${folder.path}/p/a.cu: cicc for compute_80`), 'cache')
+  })
+
+  await t.test('at a terminal with its colours, and in a pipe without them', async () => {
+    const call = 'nvcc -arch=sm_80 -Xcompiler -Wall -MD -c warns.cu -o a.o'
+    const atTerminal = (prefix: string) => folder.plain(`TERM=xterm script -qec '${prefix} ${call}' /dev/null`)
+    const plain = await atTerminal('')
+    assert(plain.stdout.includes('\x1b['), plain.stdout)
+    assert.deepEqual([await atTerminal('hgbuild -q'), await placeOf('warns.cu')], [plain, 'cuda'])
+    assert.deepEqual(await folder.missThenHit(call), await folder.plain(call))
+    assert.deepEqual([await atTerminal('hgbuild -q'), await placeOf('warns.cu')], [plain, 'cache'])
+  })
+
+  await t.test('a step that has to stay local is a job with a reason', async () => {
+    await folder.served('nvcc -arch=sm_80 -MD -c a.cu', { CICC_MODE: '1' })
+    const { reason, cause } = await folder.latest('a.cu: cicc for compute_80')
+    assert.deepEqual([reason, cause], ['environment', 'CICC_MODE'])
+    assert.equal(await placeOf('a.cu: host code'), 'no-peers')
+  })
+
+  await t.test("with Debian's layout, whose gcc is a script", async () => {
+    const call = `${addDebianToolkit(folder)} -arch=sm_80 -MD -c a.cu`
+    assert.deepEqual(await folder.missThenHit(call), await folder.plain(call))
+    assert.equal(await placeOf('a.cu: cicc for compute_80'), 'no-peers')
+  })
+})
