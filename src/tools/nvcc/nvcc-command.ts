@@ -41,6 +41,8 @@ export interface Refusal {
 
 export interface CommandContext {
   readonly env: ReadonlyMap<string, string>
+  /** `any` is for a call that will be observed, which shows if its source or outputs were mistaken. */
+  readonly accepts?: 'listed' | 'any'
   /** The text of an options file. */
   read(path: string): string | undefined
 }
@@ -58,17 +60,19 @@ export function parseNvccCommand(args: readonly string[], context: CommandContex
   if (inputs.length > 0 && hostSourcesAmong(all).length === inputs.length)
     return { reason: device || list ? 'not-a-compile' : 'cuda-host-source' }
   const unknown = all.filter(({ option, words: [word = ''] }) => option === undefined && word.startsWith('-'))
-  const refused =
+  const unlisted =
     unknown.find(({ words: [word = ''] }) => !OF_HOST_COMPILER.test(word)) ??
-    all.find(
-      ({ option, value }) => option?.value !== undefined && (value === undefined || !option.value.test(value)),
-    ) ??
+    all.find(({ option, value }) => option?.value !== undefined && (value === undefined || !option.value.test(value)))
+  const acceptsAny = context.accepts === 'any'
+  const refused =
+    (acceptsAny ? undefined : unlisted) ??
     added.all.find((each) => !isOption(each)) ??
     SINGLE_ROLES.map((role) => firstConflict(withRole(all, role))).find(Boolean) ??
     (list && (device ?? withRole(all, 'dependencies')[0]))
   if (refused !== undefined) return { reason: 'unknown-option', cause: refused.words.join(' ') }
 
-  const [source, another] = inputs
+  // What looks like another input may be the value of an unknown option.
+  const [source, another] = acceptsAny && inputs.length > 1 ? inputs.filter((name) => name.endsWith('.cu')) : inputs
   if (another !== undefined) return { reason: 'several-sources' }
   if (source === undefined || !FILE_NAME.test(source) || source.startsWith('@')) return { reason: 'no-source' }
   const valueFor = (role: Role) => withRole(all, role)[0]?.value

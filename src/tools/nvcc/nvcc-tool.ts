@@ -17,6 +17,7 @@ import { filesOfRule, firstUnknown, hasUnspellableName } from '../cc/plans/repor
 import { messagesOf } from './messages.ts'
 import { hasImagesFor } from './native.ts'
 import { apparentSource, type Refusal } from './nvcc-command.ts'
+import { planObservedCall } from './observed-call.ts'
 import { canBeGuessed, redirectedCall } from './redirected-call.ts'
 import { type NvccComponents, type ScannedCall, scanCall } from './scan-call.ts'
 import type { StepRedirection } from './steps/step-redirection.ts'
@@ -45,7 +46,10 @@ async function plan(
   if (redirection.isStep(call))
     return { ...untouched(call, { reason: 'not-a-compile' }), split: components.innerCalls.split }
   const scanned = await scanCall(components, call)
-  if ('reason' in scanned) return { ...untouched(call, scanned), runLocally: redirection.ofHostSources(call) }
+  if ('reason' in scanned) {
+    const refused = { ...untouched(call, scanned), runLocally: redirection.ofHostSources(call) }
+    return (await planObservedCall(components, call, refused)) ?? refused
+  }
   const { command, runs, shipment, description } = scanned
   const { toolchain, args, cwd, env, outputs } = description
   const { source, output } = command

@@ -60,17 +60,9 @@ const NATIVE_UNKNOWN: Refusal = { reason: 'host-specific', cause: '-arch=native'
 export async function scanCall(components: NvccComponents, call: Call): Promise<ScannedCall | Refusal> {
   const { hello, env } = call
   const { compiler, args, cwd } = hello
-  if (process.platform !== 'linux') return { reason: 'cuda-needs-linux' }
-  if (hasOtherView(components, call)) return { reason: 'other-files' }
-  const command = parseNvccCommand(args, { env, read: (path) => disk.read(inFolder(cwd, path))?.toString() })
-  if ('reason' in command) return command
-  const variable = refusedNvccVariable(env) ?? refusedVariable(env) ?? (isProcessPath(env.get('PWD')) && 'PWD')
-  if (variable) return { reason: 'environment', cause: variable }
-  const toolchain = await components.toolchains.ofProgram(compiler)
-  const profile = toolchain && disk.read(partOf(toolchain.driver, 'profile'))?.toString()
-  if (toolchain === undefined || profile === undefined) return { reason: 'unknown-compiler' }
-  if (components.toolchains.runsOtherPrograms({ ...hello, env })) return { reason: 'other-programs' }
-  const keyed = keyedVariables(env, profile)
+  const checked = await checkCall(components, call, 'listed')
+  if ('reason' in checked) return checked
+  const { command, toolchain, keyed } = checked
   if (command.isNative && command.product !== 'object') return NATIVE_UNKNOWN
   const native = command.isNative ? await components.nvccQueries.nativeArchitectures(call, toolchain) : undefined
   if (command.isNative && native === undefined) return NATIVE_UNKNOWN
@@ -114,6 +106,27 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   const nativeImages = native && dryRun.images
   const key = keyOf(description)
   return { command, toolchain, parts, key, architectures, nativeImages, runs, shipment, description, inputs }
+}
+
+/** Checks a call's command line, environment and toolkit. `keyed` names the variables that nvcc reads. */
+export async function checkCall(
+  components: NvccComponents,
+  call: Call,
+  accepts: 'listed' | 'any',
+): Promise<(Pick<ScannedCall, 'command' | 'toolchain'> & { readonly keyed: readonly string[] }) | Refusal> {
+  const { hello, env } = call
+  const { compiler, args, cwd } = hello
+  if (process.platform !== 'linux') return { reason: 'cuda-needs-linux' }
+  if (hasOtherView(components, call)) return { reason: 'other-files' }
+  const command = parseNvccCommand(args, { env, accepts, read: (path) => disk.read(inFolder(cwd, path))?.toString() })
+  if ('reason' in command) return command
+  const variable = refusedNvccVariable(env) ?? refusedVariable(env) ?? (isProcessPath(env.get('PWD')) && 'PWD')
+  if (variable) return { reason: 'environment', cause: variable }
+  const toolchain = await components.toolchains.ofProgram(compiler)
+  const profile = toolchain && disk.read(partOf(toolchain.driver, 'profile'))?.toString()
+  if (toolchain === undefined || profile === undefined) return { reason: 'unknown-compiler' }
+  if (components.toolchains.runsOtherPrograms({ ...hello, env })) return { reason: 'other-programs' }
+  return { command, toolchain, keyed: keyedVariables(env, profile) }
 }
 
 /** nvcc looks for the query in its own directory first. */

@@ -18,7 +18,8 @@ test('the calls of everyday builds are cached', { skip }, async (t) => {
     'host.cpp': 'int twice(int n) { return 2 * n; }\n',
     'host.c': 'int half(int n) { return n / 2; }\n',
     'private.cpp': '#include "inner/header.h"\n',
-    'inner/header.h': 'int main() {}\n',
+    'inner/header.h': 'int secret;\n',
+    'main.cpp': 'int main() {}\n',
     [`inner/${MARKER_NAME}`]: '',
   })
   /** The place of the latest job with this subject: `cache`, or the reason for a local run. */
@@ -58,7 +59,7 @@ test('the calls of everyday builds are cached', { skip }, async (t) => {
   await t.test('the object of such a source is private if one of its headers is', async () => {
     const linkOf = async (name: string) => {
       await folder.plain(`hgbuild -q nvcc -arch=sm_80 -c ${name}.cpp`)
-      return (await folder.served(`g++ -shared host.c ${name}.o -o ${name}.so`)).place
+      return (await folder.served(`g++ -DWITH_${name} main.cpp ${name}.o -o ${name}`)).place
     }
     assert.deepEqual([await linkOf('host'), await linkOf('private')], ['no-peers', 'local-only'])
   })
@@ -92,6 +93,27 @@ test('the calls of everyday builds are cached', { skip }, async (t) => {
     const { reason, cause } = await folder.latest('a.cu: cicc for compute_80')
     assert.deepEqual([reason, cause], ['environment', 'CICC_MODE'])
     assert.equal(await placeOf('a.cu: host code'), 'no-peers')
+  })
+
+  await t.test('a call with an unknown option is observed, and cached until a file that it read changes', async () => {
+    const call = 'nvcc -arch=sm_80 -Xptxas --options-file=ptxas.txt -MD -c a.cu'
+    for (const options of ['-O3', '-O0']) {
+      folder.write('p/ptxas.txt', `${options}\n`)
+      const outcome = await folder.plain(call)
+      assert.deepEqual(await folder.served(call), { place: 'unknown-option', outcome })
+      const miss = JSON.stringify(await folder.latest('a.cu'))
+      assert.deepEqual(await folder.served(call), { place: 'cache', outcome }, miss)
+    }
+  })
+
+  await t.test('a step with an unknown option is observed, and cached by itself', async () => {
+    const call = "nvcc -arch=sm_80 -Xcudafe '--diag_remark 177' -MD -c edited.cu -o a.o"
+    for (const place of ['unknown-option', 'cache']) {
+      folder.write('p/edited.cu', `${KERNEL}// ${place}\n`)
+      assert.deepEqual(await folder.served(call), { place: 'cuda', outcome: await folder.plain(call) })
+      const step = 'edited.cu: cicc for compute_80'
+      assert.equal(await placeOf(step), place, JSON.stringify(await folder.latest(step)))
+    }
   })
 
   await t.test("with Debian's layout, whose gcc is a script", async () => {

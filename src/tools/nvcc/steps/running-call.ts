@@ -17,6 +17,7 @@ import { temporaryFolderOf, variableOfDeviceSteps } from '../variables.ts'
 import { planDeviceStep } from './device-plan.ts'
 import { type DeviceStep, readDeviceStep } from './device-step.ts'
 import { planHostStep } from './host-plan.ts'
+import { planObservedStep } from './observed-step.ts'
 import type { StepMemory } from './step-memory.ts'
 
 export interface RunningCallInit {
@@ -128,16 +129,15 @@ export class RunningCall {
     else if (path === called)
       planned = await planHostStep(this.#components, { ...inner, hello: { ...hello, compiler, tool, args } }, subject)
     else if (step === undefined || path === undefined) planned = { reason: 'cuda-steps-unknown', cause: name }
-    else
-      planned =
-        this.#refusal(step, path) ?? planDeviceStep(this.#components, inner, { ...scanned, step, subject, whole: call })
+    else planned = await this.#planOnDevice(inner, step, path, subject)
     if (!('reason' in planned)) return planned
     const cause = planned.cause?.slice(0, CAUSE_MAX_LENGTH)
     // The call of nvcc has claimed the object.
     return { kind: 'untouched', subject, isCompile: true, reason: planned.reason, cause, light: false, outputs: [] }
   }
 
-  #refusal({ program, unlisted }: DeviceStep, path: string): Refusal | undefined {
+  async #planOnDevice(inner: Call, step: DeviceStep, path: string, subject: string): Promise<Planned | Refusal> {
+    const { program, unlisted } = step
     const { call, scanned } = this.#init
     const variable = variableOfDeviceSteps(call.env)
     if (variable !== undefined) return { reason: 'environment', cause: variable }
@@ -145,6 +145,7 @@ export class RunningCall {
       return { reason: 'other-programs', cause: path }
     if (unlisted.includes('-g')) return { reason: 'cuda-debug-info', cause: '-G' }
     if (unlisted.includes('--gen_module_id_file')) return { reason: 'cuda-module-id' }
-    return unlisted.length > 0 ? { reason: 'unknown-option', cause: unlisted[0] } : undefined
+    const plan = unlisted.length > 0 ? planObservedStep : planDeviceStep
+    return plan(this.#components, inner, { ...scanned, step, subject, program: path, whole: call })
   }
 }

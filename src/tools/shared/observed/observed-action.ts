@@ -124,7 +124,8 @@ export class ObservedAction {
 
     const paths = listedPaths(table, this.command, accesses, pass)
     const files = namesAmong(paths, 'file')
-    const timed = seesTimes || files.some((path) => this.#comparesTimes(path, pass)) ? files : []
+    const timed =
+      seesTimes || this.command.recordsTimes || files.some((path) => this.#comparesTimes(path, pass)) ? files : []
     const needed = new Set<ListedInput>([...paths, ...variables, ...timed.map((path) => `times:${path}` as const)])
     if (seesTerminal) needed.add('terminal:stderr')
     if (needed.size > LISTED_INPUTS_MAX) return { reason: 'inputs-unknown' }

@@ -1,6 +1,7 @@
 import type { CompileCache } from '../../../cache/compile-cache.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import type { ToolComponents } from '../../../execution/planning/components.ts'
+import type { Access } from '../../../observer/observer-log.ts'
 import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
 import type { ToolchainRegistry } from '../../../toolchain/toolchain-registry.ts'
 
@@ -29,6 +30,10 @@ export interface ObservedCommand {
   readonly facts: readonly string[]
   /** Whether its options make the compiler itself draw a random number, for which any is as good as another. */
   readonly drawsSeed?: boolean
+  /** Whether its outputs may hold the modification times of the files that it reads. */
+  readonly recordsTimes?: boolean
+  /** Whether the tool makes this read or system call with any options, and the key needs nothing for it. */
+  isRoutine?(access: Access): boolean
   /** Whether a program is one of the tool's stages. Any other might read the clock or the environment unnoticed. */
   mayStart(path: string): boolean
   /** Whether the value of a variable is no secret. A result that depends on any other stays on this machine. */

@@ -21,7 +21,7 @@ const OF_RUNTIME =
 /** The accesses to a run's inputs, without its outputs and temporary files. Returns a reason if it has done more than read those. */
 export function inputAccesses(
   { accesses, remaining }: Pick<ObserverLog, 'accesses' | 'remaining'>,
-  { call, outputs: names, drawsSeed }: Pick<ObservedCommand, 'call' | 'outputs' | 'drawsSeed'>,
+  { call, outputs: names, drawsSeed, isRoutine }: Pick<ObservedCommand, 'call' | 'outputs' | 'drawsSeed' | 'isRoutine'>,
 ): readonly Access[] | Uncached {
   // gcc also looks at the real paths of its files.
   const spellings = (path: string) => [posix.normalize(path), `${disk.realPath(folderOf(path))}/${baseName(path)}`]
@@ -32,7 +32,7 @@ export function inputAccesses(
   const inputs: Access[] = []
   for (const access of accesses) {
     const { kind, found, path } = access
-    if (kind === 'other-call') return { reason: 'side-effect', cause: `system call ${path}` }
+    if (kind === 'other-call' && !isRoutine?.(access)) return { reason: 'side-effect', cause: `system call ${path}` }
     if (!hasPath(access) || path === NULL_DEVICE || (IGNORED.test(path) && !writes(access))) continue
     if (drawsSeed && kind === 'open' && path === '/dev/urandom') continue
     const normal = /\/[./]/.test(path) ? posix.normalize(path) : path
@@ -50,7 +50,7 @@ export function inputAccesses(
       else inputs.push({ kind: 'look-up', found, path })
     }
   }
-  return inputs.filter(({ path }) => !isAtOrBelow(path, made))
+  return inputs.filter((access) => !isAtOrBelow(access.path, made) && !isRoutine?.(access))
 }
 
 /** A path as it is in `pass`. A directory's listing, which `lookup` may use, has neither `.` nor `..`. */

@@ -1,0 +1,84 @@
+import { basename, join } from 'node:path'
+import { subjectOf } from '../../base/programs/tool-names.ts'
+import type { Planned } from '../../contract/tool.ts'
+import type { Call } from '../../execution/calls/call.ts'
+import { writeFiles } from '../../execution/planning/delivery.ts'
+import { startedByScript } from '../../toolchain/forwarding-script.ts'
+import { relevantEnvironment, shippedEnvironment } from '../cc/calls/environment.ts'
+import { isCompilerStage, isUnobservable } from '../cc/observed/observable-options.ts'
+import { lookUpObserved } from '../shared/observed/observed-action.ts'
+import type { ObservedCommand } from '../shared/observed/observed-command.ts'
+import { observedPlan } from '../shared/observed/observed-plan.ts'
+import { processorFacts } from '../shared/observed/processor.ts'
+import { readerOf } from './messages.ts'
+import { nvccPaths } from './named-paths.ts'
+import type { Refusal } from './nvcc-command.ts'
+import { checkCall, type NvccComponents } from './scan-call.ts'
+import { temporaryFolderOf } from './variables.ts'
+
+/** These show nvcc's steps, skip them, keep their files, or run the result. */
+const UNOBSERVABLE = /^--?(?:v2?|verbose2?|dryrun|keep|save-temps|clean(?:-targets)?|run|jobserver)$/
+/** nvcc's shell would replace these with variables, without calling `getenv`. */
+const EXPANDED = /[$`~]/
+const STAGES: ReadonlySet<string> = new Set(['sh', 'cudafe++', 'cicc', 'ptxas', 'fatbinary'])
+/** `sched_get_priority_max` and `sched_get_priority_min`, whose answers are constants. */
+const PRIORITY_QUERIES: Readonly<Record<string, readonly string[]>> = { x64: ['146', '147'], arm64: ['125', '126'] }
+
+/** Has a call that was refused for an unknown option run under the observer, with all its steps. Undefined if it cannot. */
+export async function planObservedCall(
+  components: NvccComponents,
+  given: Call,
+  refusal: Refusal,
+): Promise<Planned | undefined> {
+  const { observing } = components
+  const { hello, env, launcher } = given
+  if (observing === undefined || launcher === undefined || refusal.reason !== 'unknown-option') return undefined
+  const checked = await checkCall(components, given, 'any')
+  if ('reason' in checked) return undefined
+  const { command, toolchain, keyed } = checked
+  const { source, output, dependencies, optionsFiles, forwarded } = command
+  const texts = [...hello.args, ...optionsFiles.map(({ text }) => text), ...keyed.map((name) => env.get(name) ?? '')]
+  const words = texts.flatMap((text) => text.split(/[\s,'"]|=(?=-.)/))
+  if (command.isNative || command.product === 'list' || forwarded.some((word) => UNOBSERVABLE.test(word)))
+    return undefined
+  if (words.some((word) => EXPANDED.test(word) || isUnobservable(word))) return undefined
+
+  const call = { ...given, hello: { ...hello, compiler: startedByScript(hello.compiler) ?? hello.compiler } }
+  const described: ObservedCommand = {
+    ...toolkitRules(call),
+    call,
+    toolchain,
+    source,
+    outputs: [output, ...(dependencies ? [dependencies.path] : [])],
+    directories: nvccPaths(hello.args).folders.filter(Boolean),
+    facts: [...(await processorFacts(words)), ...shippedEnvironment(env)],
+    recordsTimes: true, // Any option may turn on line tables.
+  }
+  const planned = observedPlan(observing, await lookUpObserved(observing, described, launcher.closed), {
+    reason: refusal.reason,
+    cause: refusal.cause,
+    reader: readerOf(call),
+    outputs: [],
+    deliver: (...delivery) => writeFiles(components, () => 0o666, ...delivery),
+  })
+  return { ...planned, subject: subjectOf(source, 'nvcc') }
+}
+
+/** What nvcc and its programs do with any options. */
+export function toolkitRules({
+  hello,
+  env,
+}: Call): Required<Pick<ObservedCommand, 'drawsSeed' | 'mayStart' | 'isPublic' | 'isRoutine'>> {
+  const temporary = temporaryFolderOf(hello.cwd, env)
+  return {
+    drawsSeed: true, // cicc names a temporary file with it.
+    mayStart: (path) => STAGES.has(basename(path)) || isCompilerStage(path),
+    isPublic: (name) => /^(?:NVCC_\w+|LD_LIBRARY_PATH)$/.test(name) || relevantEnvironment([`${name}=`]).length > 0,
+    isRoutine({ kind, found, path }) {
+      if (kind === 'other-call') return PRIORITY_QUERIES[process.arch]?.includes(path) === true
+      // nvcc lists the directory to remove its files, whose names have its process ID.
+      if (found === 'folder') return kind === 'open' && join(path, '.') === join(temporary, '.')
+      return found === 'nothing' && basename(path).startsWith('tmpxft_')
+    },
+  }
+}
