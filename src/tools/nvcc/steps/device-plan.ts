@@ -54,7 +54,7 @@ export function planDeviceStep(
   const [code, ...others] = inputs.flatMap((path) => disk.read(path, INPUT_MAX_BYTES) ?? [])
   if (code === undefined || others.length + 1 < inputs.length) return { reason: 'input-too-large' }
   const examinesSources = program === 'ptxas' && step.hasLineTables
-  const stamped = examinesSources ? withSourceStamps(components.treeFiles, code) : { bytes: code, sources: [] }
+  const stamped = examinesSources ? withSourceStamps(components.table, code) : { bytes: code, sources: [] }
   if ('reason' in stamped) return stamped
   const contents = [stamped.bytes, ...others]
   const localCause = examinesSources ? args.find((arg) => RELOCATABLE.test(arg)) : undefined
