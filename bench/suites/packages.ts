@@ -29,7 +29,7 @@ const AGAIN = titles('second time')
 export const packagesSuite: Suite = {
   name: 'packages',
   title: 'pip and R',
-  question: `Installing Brotli 1.1 with pip and setuptools (${PACKAGES.pip.compiles} sources), and commonmark 1.9 with R (${PACKAGES.r.compiles}). The three machines have ${MACHINE_SHARE} core each; the two plain builds run there at the same time, each on its own machine. On two cores and the second time, there is one machine, and \`hgbuild\` has \`--all-cores --shared-debug-info\`.`,
+  question: `Installing Brotli 1.0.9 with pip and setuptools (${PACKAGES.pip.compiles} sources), and commonmark 1.9 with R (${PACKAGES.r.compiles}). The three machines have ${MACHINE_SHARE} core each; the two plain builds run there at the same time, each on its own machine. On two cores and the second time, there is one machine, and \`hgbuild\` has \`--all-cores --shared-debug-info\`.`,
   rounds: { full: 3, quick: 1 },
   contenders: [plain, ccacheAnywhere, hybridgridWithKey],
   packages: { ...PACKAGES.pip.packages, ...PACKAGES.r.packages },

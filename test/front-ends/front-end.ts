@@ -9,6 +9,8 @@ export interface FrontEnd {
   readonly packages?: Readonly<Record<string, string>>
   /** Installs what Debian lacks. Returns whether that is there now. */
   readonly install?: () => boolean
+  /** Where the nodes find a compiler that `install` brings. */
+  readonly compilerDirectory?: string
   /** Set if it has to run as an ordinary user. */
   readonly refusesRoot?: true
   /** Writes the project into an empty directory. */

@@ -72,11 +72,11 @@ export const PYTHON_FRONT_ENDS = {
     ...smallProject('uv-meson', MESON_FILES, ['Python.h']),
   },
   brotli: {
-    title: 'pip, setuptools: Brotli 1.1',
+    title: 'pip, setuptools: Brotli 1.0.9',
     ...PIP,
-    write: async (directory) => copyTree(await debianSource('brotli', '1.1', 'trixie'), directory),
-    sources: /\.c$/,
-    compiles: 32,
+    write: async (directory) => copyTree(await debianSource('brotli', '1.0.9'), directory),
+    sources: /\.cc?$/,
+    compiles: 30,
   },
   earcut: {
     title: 'pip, pybind11: mapbox-earcut 1.0.3',

@@ -10,6 +10,7 @@ import type { FrontEnd } from './front-end.ts'
 import { LANGUAGE_FRONT_ENDS } from './languages.ts'
 import { PACKAGER_FRONT_ENDS } from './packagers.ts'
 import { PYTHON_FRONT_ENDS } from './python.ts'
+import { PYTORCH } from './pytorch.ts'
 import { startClientAndWorker, Workspace } from './workspace.ts'
 
 // Builds with real package managers, without a network, and prints the table of docs/front-ends.md.
@@ -17,6 +18,7 @@ import { startClientAndWorker, Workspace } from './workspace.ts'
 
 const FRONT_ENDS: Readonly<Record<string, FrontEnd>> = {
   ...PYTHON_FRONT_ENDS,
+  pytorch: PYTORCH,
   ...LANGUAGE_FRONT_ENDS,
   ...PACKAGER_FRONT_ENDS,
 }
@@ -34,10 +36,13 @@ async function main(names: readonly string[]): Promise<number> {
     console.error(`error: ${obstacle}`)
     return 2
   }
-  installMissing(PACKAGES)
-  console.log(
-    '|Name|Build|Compiles|Distributed|Started early|Hits|With the option|ccache|\n|---|---|--:|--:|--:|--:|--:|--:|',
-  )
+  for (const name of names) {
+    const { packages, install, compilerDirectory } = FRONT_ENDS[name] ?? assert.fail()
+    installMissing({ ...PACKAGES, ...packages })
+    assert.ok(install?.() ?? true, `${name} can be installed`)
+    if (compilerDirectory !== undefined) process.env['PATH'] += `:${compilerDirectory}`
+  }
+  console.log('|Name|Build|Compiles|Distributed|Hits|With the option|ccache|\n|---|---|--:|--:|--:|--:|--:|')
   let failed = false
   for (const [user, own] of Map.groupBy(names, (name) => (FRONT_ENDS[name]?.refusesRoot ? 'nobody' : 'root')))
     failed = !(await passAs(user, own)) || failed
@@ -49,12 +54,13 @@ async function passAs(user: 'root' | 'nobody', names: readonly string[]): Promis
   const parent = realpathSync(mkdtempSync(join(tmpdir(), 'hg-front-ends-')))
   const asUser = user === 'root' ? [] : ['sh', '-c', AS_NOBODY, parent]
   const nodes = await startClientAndWorker(parent, asUser)
+  // They have their own process groups, which Ctrl-C does not reach.
+  for (const signal of ['SIGINT', 'SIGTERM'])
+    process.once(signal, () => void stopLoopbackNodes(nodes).then(() => process.exit(1)))
   let failed = false
   for (const name of names) {
     const frontEnd = FRONT_ENDS[name] ?? assert.fail()
     try {
-      installMissing(frontEnd.packages ?? {})
-      assert.ok(frontEnd.install?.() ?? true, 'it can be installed')
       await count(
         name,
         frontEnd,
@@ -76,7 +82,7 @@ function installMissing(packages: Readonly<Record<string, string>>): void {
   assert.ok(installPackages(missing), `apt installs ${missing.join(', ')}`)
 }
 
-/** Prints a front end's row, and then checks it. Guesses depend on the machine's load, so they are only printed. */
+/** Prints a front end's row, and then checks it. */
 async function count(name: string, { title, compiles }: FrontEnd, workspace: Workspace): Promise<void> {
   const first = await workspace.hgbuild()
   const hits = hitsAmong(await workspace.hgbuild())
@@ -86,8 +92,7 @@ async function count(name: string, { title, compiles }: FrontEnd, workspace: Wor
   const advisedHits = isAdvised ? hitsAmong(await workspace.hgbuild(SHARING_OPTION)) : undefined
   const ccacheHits = await workspace.ccacheHits()
   const sent = first.filter(({ peer }) => peer !== null).length
-  const early = first.filter(({ startedEarly }) => startedEarly).length
-  console.log(`|${[`\`${name}\``, title, compiles, sent, early, hits, advisedHits, ccacheHits].join('|')}|`)
+  console.log(`|${[`\`${name}\``, title, compiles, sent, hits, advisedHits, ccacheHits].join('|')}|`)
   const reasons = new Set(first.flatMap(({ reason, cause = '' }) => (reason === null ? [] : `${reason} ${cause}`)))
   assert.ok(sent >= SENT_SHARE_MIN * compiles, `too many compiles stayed local: ${[...reasons].join(', ')}`)
   assert.ok((advisedHits ?? hits) >= ccacheHits, `ccache has more hits, and \`hg why\` says:\n${advice}`)

@@ -10,6 +10,7 @@ import { flushNodes, jobsOfBuild } from '../lab/nodes.ts'
 import type { FrontEnd } from './front-end.ts'
 
 const PATH = `${join(import.meta.dirname, '../../bin')}:${dirname(process.execPath)}:/usr/bin:/bin`
+const NVCC_SUFFIX = ' (nvcc)'
 /** It only ends a build that hangs. */
 const BUILD_MAX_MS = 1_200_000
 
@@ -63,7 +64,10 @@ export class Workspace {
     const own = jobs.filter(({ compile, subject }) => compile && this.#frontEnd.sources.test(subject))
     assert.equal(own.length, this.#frontEnd.compiles, `the compiles that arrived: ${jobs.map((job) => job.subject)}`)
     assert.deepEqual(await this.#differencesFromPlain(files), [])
-    return own
+    // nvcc runs locally, and sends its steps.
+    const peerOfStep = ({ subject }: JobStatus) =>
+      jobs.find((step) => step.peer && step.subject.startsWith(subject.replace(NVCC_SUFFIX, ':')))?.peer
+    return own.map((job) => (job.subject.endsWith(NVCC_SUFFIX) ? { ...job, peer: peerOfStep(job) ?? null } : job))
   }
 
   why(...args: readonly string[]): Promise<string> {

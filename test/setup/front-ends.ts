@@ -19,6 +19,7 @@ const PACKAGES = {
   conan: ['python=3.11', 'conan=2.26.2'],
   node: ['nodejs=22.22.3'],
   just: ['just=1.48.1'],
+  pytorch: ['python=3.11', 'pytorch=2.13.0=cpu_generic*'],
   vcpkg: ['vcpkg=2023.04.15'],
 } as const
 
