@@ -9,9 +9,13 @@ import { CudaFolder } from './cuda-folder.ts'
 import { addLinkedToolkit } from './linked-toolkit.ts'
 
 const skip = cudaMissing() || programsMissing('g++', 'strip', 'make')
-/** Reports the GPUs in the file `gpus`. nvcc, which redirects it to a file, gets those in `late` if there are any. */
+/**
+ * Reports the GPUs in the file `gpus`. nvcc, which redirects it to a file, gets those in `late` if there are any, or in a
+ * dry run those in `dry`. The node gives its dry runs a temporary directory of their own.
+ */
 const QUERY = `#!/bin/sh
-if [ -s late ] && [ -f /dev/stdout ]; then exec cat late; fi
+case $TMPDIR in */hybridgrid-probe-*) other=dry ;; *) other=late ;; esac
+if [ -s $other ] && [ -f /dev/stdout ]; then exec cat $other; fi
 [ "$CUDA_VISIBLE_DEVICES" = -1 ] && exec "${join(dirname(NVCC), DEVICE_QUERY)}" "$@"
 exec cat gpus
 `
@@ -48,7 +52,6 @@ test('a call with -arch=native is cached for the GPUs that it sees', { skip }, a
   })
 
   await t.test('a result is not stored if nvcc itself has found other GPUs', async () => {
-    // The node has the dry run for these GPUs already.
     folder.write('p/gpus', '86')
     folder.write('p/a.cu', kernel(2))
     folder.write('p/late', '80')
@@ -71,7 +74,7 @@ test('a call with -arch=native is cached for the GPUs that it sees', { skip }, a
     folder.write('p/gpus', 'unknown')
     assert.deepEqual(await folder.served(call), { place: 'host-specific', outcome: await folder.plain(call) })
     folder.write('p/gpus', '90')
-    folder.write('p/late', '80')
+    folder.write('p/dry', '80')
     folder.write('p/a.cu', '#error stop\n')
     assert.equal((await folder.served(call)).place, 'host-specific')
   })
