@@ -15,7 +15,11 @@ export function namedDirectories(
   const hasPathsInTypes = !FAMILIES[family].outputs.mapsAllFileNames
   // File names alternate with the code that follows their line markers.
   const parts = text.split(LINE_MARKER)
-  const code = parts.map((part, at) => (at % 2 === 0 ? withoutMessages(part, parts[at - 1] ?? '') : '')).join('\n')
+  const pieces = parts.map((part, at) => (at % 2 === 0 ? part : ''))
+  const whole = pieces.join('\n')
+  const code = onlyThrowsMessages(whole)
+    ? pieces.map((piece, at) => withoutMessages(piece, parts[at - 1] ?? '')).join('\n')
+    : whole
   const namesFunction = (part: string, at: number) =>
     at % 2 === 0 && FUNCTION_NAME.test(part) && !isStandardHeader(parts[at - 1] ?? '')
   const isUnclear =
@@ -34,6 +38,15 @@ export function namedDirectories(
 function withoutMessages(code: string, file: string): string {
   return file.includes('/include/pybind11/') ? code.replace(/\bpybind11_fail\((?:\s*"[^"\\\n]*")+\s*\);/g, '') : code
 }
+
+/** Whether that function is defined, and each definition is as described above. */
+function onlyThrowsMessages(code: string): boolean {
+  const definitions = code.match(/\bpybind11_fail\s*\([^()";]*\)[\s\w]*\{/g)?.length
+  return definitions !== undefined && definitions === code.match(THROWING_DEFINITION)?.length
+}
+
+const THROWING_DEFINITION =
+  /\bnoinline\)\)\s+inline\s+void pybind11_fail\(const [\w:]+ [*&]reason\) \{(?:(?!reason)[^{}]){0,2000}throw std::runtime_error\(reason\);\s*\}/g
 
 const LINE_MARKER = /^# \d+ "((?:[^"\\\n]|\\.)*)"(?: \d)*$/m
 /** As a default argument, these give the file of the caller, which may be in any directory. */
