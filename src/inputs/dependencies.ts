@@ -62,6 +62,8 @@ export type Observation = { readonly path: string } & (
   | { readonly kind: 'replaceable' }
   /** Every entry of this directory that matches the shell pattern `pattern` also matches `except`. */
   | { readonly kind: 'no-name'; readonly pattern: string; readonly except: string }
+  /** A search of the call's PATH for this file's name finds nothing before it. */
+  | { readonly kind: 'first-in-path' }
 )
 
 let current: Dependencies | undefined
@@ -104,8 +106,10 @@ export class Dependencies {
   readonly observations: Observation[] = []
   /** The results of the `real-path` observations. Each takes a system call for every part of its path. */
   readonly realPaths = new Map<string, string>()
-  /** The variables whose values count. It always counts which variables are set. */
+  /** The variables whose values count. */
   readonly variables = new Set<string>()
+  /** Each pattern by which variables were selected, with the names that matched. */
+  readonly matchedNames = new Set<string>()
   /** The slots of `NodeState` that count, with their values. */
   readonly states = new Map<number, number>()
   /** The digests of the drivers' answers that the node has to confirm in each build. */

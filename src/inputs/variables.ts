@@ -1,6 +1,6 @@
 import { noting } from './dependencies.ts'
 
-/** A call's environment, which notes what is read. To select variables by name, filter `keys()`: other loops read all values. */
+/** A call's environment, which notes what is read. A loop reads all names or values, so prefer `namesMatching`. */
 export class Variables implements ReadonlyMap<string, string> {
   readonly #values: ReadonlyMap<string, string>
 
@@ -23,10 +23,11 @@ export class Variables implements ReadonlyMap<string, string> {
   }
 
   get size(): number {
-    return this.#values.size
+    return [...this.keys()].length
   }
 
   keys(): MapIterator<string> {
+    namesMatching(this, /^/)
     return this.#values.keys()
   }
 
@@ -50,4 +51,11 @@ export class Variables implements ReadonlyMap<string, string> {
     for (const name of this.keys()) noting()?.variables.add(name)
     return this.#values
   }
+}
+
+/** The names of the variables that match a pattern. The current answer does not depend on which others are set. */
+export function namesMatching(env: ReadonlyMap<string, string>, pattern: RegExp): readonly string[] {
+  const names = [...Variables.unnoted(env).keys()].filter((name) => pattern.test(name))
+  noting()?.matchedNames.add([pattern, ...names.toSorted()].join('='))
+  return names
 }

@@ -176,10 +176,9 @@ static char *working_folder(void) {
   return getcwd(NULL, 0);
 }
 
-/* The width of the terminal on stderr as an environment entry. NULL without a terminal. */
-static char *terminal_width(void) {
+char *terminal_width(void) {
   struct winsize window;
-  return ioctl(STDERR_FILENO, TIOCGWINSZ, &window) == 0 ? text("HG_TERMINAL_COLUMNS=%u", (unsigned)window.ws_col) : NULL;
+  return ioctl(STDERR_FILENO, TIOCGWINSZ, &window) == 0 ? text(WIDTH_VARIABLE "=%u", (unsigned)window.ws_col) : NULL;
 }
 
 /* Whether MAKEFLAGS names descriptors that a compiler would not inherit, as in a recipe that make finds not recursive. */
@@ -235,7 +234,7 @@ static bool put_call(struct bytes *frame, const struct call *call) {
 
 bool describe_call(struct bytes *description, const struct call *call) {
   if (!put_call(description, call)) return false;
-  char *facts[] = {terminal_width(), real_folder_entry(), call->is_relative ? call->called_path : NULL};
+  char *facts[] = {real_folder_entry(), call->is_relative ? call->called_path : NULL};
   for (size_t at = 0; at < sizeof facts / sizeof *facts; at++) put_string(description, facts[at] == NULL ? "" : facts[at]);
   return true;
 }

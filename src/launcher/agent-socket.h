@@ -30,7 +30,12 @@ bool find_agent(bool (*is_in)(const char *folder));
 
 uid_t user_id(void);
 
-/* Adds all that a hello says about a call, except for its variables, its process and the time zone. */
+#define WIDTH_VARIABLE "HG_TERMINAL_COLUMNS"
+
+/* The width of the terminal on stderr as an environment entry. NULL without a terminal. */
+char *terminal_width(void);
+
+/* Adds all that a hello says about a call, except for its variables, that width, its process and the time zone. */
 bool describe_call(struct bytes *description, const struct call *call);
 
 /* Sets the entry by which the hello names the call's record. */

@@ -28,13 +28,19 @@ export class CallEnvironments {
   async of(call: Call, plan: Dependencies): Promise<RecordedEnvironment | undefined> {
     const { cwd, env } = call.hello
     const { queries, variables: covered } = plan.harmlessEnvironment
-    const parts = [[cwd], env, [...plan.variables], queries, [...covered]].map((list) => list.join('\0'))
+    const parts = [[cwd], env, [...plan.variables], [...plan.matchedNames], queries, [...covered]].map((list) =>
+      list.join('\0'),
+    )
     const key = parts.join('\0\0\0')
     const known = this.#known.get(key)
     if (known !== undefined) return known
     const own = new Dependencies()
     const destinations = await own.during(async () => this.#destinations(call))
-    const variables = recordedVariables(env, new Set([...plan.variables, ...own.variables]), plan.harmlessEnvironment)
+    const variables = recordedVariables(env, {
+      variables: new Set([...plan.variables, ...own.variables]),
+      matchedNames: new Set([...plan.matchedNames, ...own.matchedNames]),
+      harmlessEnvironment: plan.harmlessEnvironment,
+    })
     if (destinations === undefined || variables === undefined || !own.areComplete) return undefined
     this.#known.set(key, { variables, destinations })
     return { variables, destinations }

@@ -71,7 +71,8 @@ export async function localAnswer(
     const { paths, exists } = records.resultFiles(key)
     // A result that waits to be stored gets a check that fails until then.
     for (const path of paths) dependencies.add({ kind: 'type', path, found: exists || hit ? 'file' : 'absent' })
-    if (hit !== undefined) dependencies.results.set(key, sharing !== NOT_SHARED)
+    if (hit === undefined) nodeState.note(missName(key), dependencies)
+    else dependencies.results.set(key, sharing !== NOT_SHARED)
     return hit
   }
   const lookup = planned.policy.cache.lookup === 'local' ? 'local' : 'mesh'
@@ -100,6 +101,11 @@ export async function localAnswer(
   const effects = commands.map((each) => [each.type === 'write' ? [each.path, each.mode] : each.stream, each.digest])
   const { resultCpuMs } = job.call.times
   return { place: outcome.place, commands, digest: sha256(JSON.stringify(effects)), resultCpuMs }
+}
+
+/** The state that changes when a key that has missed gets a result, which may take a while to reach the disk. */
+export function missName(key: ActionKey): string {
+  return `miss ${key}`
 }
 
 const refuse = () => Promise.reject(new Error('a record is made only from what is stored'))

@@ -18,6 +18,7 @@ import type { RecordWriter } from './record-writer.ts'
 //   realPath     path, and where it leads
 //   replaceable  path
 //   noName       path of a directory, a shell pattern for names that it lacks, and one for exceptions
+//   firstInPath  path of a program, whose name no earlier directory of the launcher's PATH has
 //   answer       the digest of a driver's answer, in place of the unknown paths that the driver has probed
 
 /** `unsettled`: a later attempt may succeed. */
@@ -129,6 +130,7 @@ function writeObservation(writer: RecordWriter, observation: Observation): void 
   if (kind === 'stat') writeFile(writer, path, observation.stat)
   else if (kind === 'type') writer.u8(PATH_CHECKS.type).text(path).u8(PATH_TYPES[observation.found])
   else if (kind === 'real-path') writer.u8(PATH_CHECKS.realPath).text(path).text(observation.real)
+  else if (kind === 'first-in-path') writer.u8(PATH_CHECKS.firstInPath).text(path)
   else if (kind === 'no-name')
     writer.u8(PATH_CHECKS.noName).text(path).text(observation.pattern).text(observation.except)
   else writer.u8(PATH_CHECKS.replaceable).text(path)

@@ -3,6 +3,7 @@ import { Batcher } from '../base/async/batcher.ts'
 import { pause } from '../base/async/repeat.ts'
 import { RunningTasks } from '../base/async/running-tasks.ts'
 import { nextTurn } from '../base/clock.ts'
+import { asBuffer } from '../base/data/bytes.ts'
 import type { Sha256Hex } from '../base/data/digest.ts'
 import { messageOf } from '../base/errors.ts'
 import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../base/files/settled.ts'
@@ -11,12 +12,14 @@ import type { ActionKey } from '../cache/digest.ts'
 import type { QuietTimes } from '../cache/store/quiet-times.ts'
 import { hasOtherView } from '../execution/calls/call.ts'
 import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
+import type { NodeState } from '../inputs/node-state.ts'
 import { CallEnvironments } from './call-environments.ts'
-import { type NotedPlan, planAgain } from './local-answer.ts'
+import { missName, type NotedPlan, planAgain } from './local-answer.ts'
 import { RecordWriter } from './record-writer.ts'
 import { type RecordOutcome, type WriteRecordComponents, writeRecord } from './write-record.ts'
 
 export type RecorderComponents = Omit<WriteRecordComponents, 'writer' | 'environments'> & {
+  readonly nodeState: Pick<NodeState, 'add'>
   readonly quiet: Pick<QuietTimes, 'wait'>
   readonly cache: Pick<CompileCache, 'stored' | 'flush'>
 }
@@ -66,6 +69,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     if (planned.kind !== 'action' || planned.isProbe || planned.noTree) return
     if (planned.action.identity?.description.preprocessed !== undefined) return // Each new plan would preprocess again.
     if (finished.lookup === undefined || finished.exitCode || finished.uncached) return
+    if (!finished.lookup.found) this.#outdate(name, finished.lookup.key)
     void this.#tasks.track(this.#recordSoon(name, finished.lookup.key, served))
   }
 
@@ -81,6 +85,12 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     this.#stopBy = this.#components.clock.now() + STOP_MAX_MS
     this.#stopping.abort(new Error('the node is stopping'))
     await this.flush()
+  }
+
+  /** The call's record may serve a substitute for this new result, such as the object of a compatible compiler. */
+  #outdate(name: Sha256Hex, key: ActionKey): void {
+    const record = this.#components.records.read(name)
+    if (record !== undefined && asBuffer(record).includes(key)) this.#components.nodeState.add(missName(key), 'made')
   }
 
   async #recordSoon(name: Sha256Hex, key: ActionKey, { finished, dependencies, ...own }: ServedCall): Promise<void> {

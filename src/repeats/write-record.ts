@@ -84,7 +84,7 @@ export async function writeRecord(
   const details = encodeDetails(answer.digest, identity.description, digested)
   const version = newVersion(name, writer.written, versionId, details)
   if (version === undefined) return { obstacle: 'its size' }
-  nodeState.markEnvironment(variables.whole)
+  for (const mark of variables.marks) nodeState.markEnvironment(mark)
   await records.replace(name, withVersion(versionsIn(name, records.read(name)), version))
   return 'written'
 }

@@ -25,11 +25,11 @@ export class StoreAssemblers {
   }
 
   /** Takes the assembler from a call's PATH unless one is known. Returns whether it did. */
-  learn(compiler: string, cwd: string, path: string | undefined): boolean {
+  learn(compiler: string, cwd: string, env: ReadonlyMap<string, string>): boolean {
     if (!this.#isInStore(compiler)) return false
     const known = this.folderFor(compiler)
     if (known !== undefined && findInPath(ASSEMBLER, [known]) !== undefined) return false
-    const folder = realFolderOf(findInPath(ASSEMBLER, pathFolders(path, cwd)))
+    const folder = realFolderOf(findInPath(ASSEMBLER, pathFolders(env.get('PATH'), cwd)))
     if (folder === undefined || !this.#isInStore(folder)) return false
     this.remember(compiler, folder)
     return true

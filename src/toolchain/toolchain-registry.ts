@@ -17,6 +17,7 @@ import type { Logger } from '../base/log.ts'
 import { isOtherTool } from '../base/programs/tool-names.ts'
 import { noting } from '../inputs/dependencies.ts'
 import { PathTable } from '../inputs/path-table.ts'
+import { findInCallPath } from './call-path.ts'
 import { selectsOtherLibraries } from './compiler-libraries.ts'
 import { haveSameConfigFiles } from './config-folders.ts'
 import { SHELL_START_VARIABLE, startedByScript } from './forwarding-script.ts'
@@ -30,7 +31,7 @@ import { type AnyToolchain, hasFamily, type Toolchain, type ToolchainId } from '
 import { type KnownToolchain, readToolchainCache, writeToolchainCache } from './toolchain-cache.ts'
 import { areProof, watchContents } from './toolchain-contents.ts'
 import { discoverDrivers, searchFolders } from './toolchain-discovery.ts'
-import { findBehindWrappers, findDriver, findInPath, isNameOf } from './toolchain-driver.ts'
+import { findBehindWrappers, findDriver, isNameOf } from './toolchain-driver.ts'
 import { AsyncStatCache, areSamePrograms, areUnchanged, type FileStamp, stampFile } from './toolchain-files.ts'
 import type { KindOf, ToolchainComponents, ToolchainDependencies } from './toolchain-kind.ts'
 import { toolchainPathStates } from './toolchain-path-states.ts'
@@ -140,7 +141,7 @@ export class ToolchainRegistry {
   async ofProgram(path: string, call?: Pick<CompilerStart, 'cwd' | 'env'>): Promise<AnyToolchain | undefined> {
     this.#loaded ??= this.#load()
     await this.#loaded
-    if (call !== undefined && this.#assemblers.learn(path, call.cwd, call.env.get('PATH'))) this.#forgetBeside(path)
+    if (call !== undefined && this.#assemblers.learn(path, call.cwd, call.env)) this.#forgetBeside(path)
     const entry = this.#entries.get(path)
     if (entry !== undefined && (await this.#isCurrent(entry))) return entry.toolchain
     noting()?.addObstacle('the compiler was identified') // Perhaps by another call, which has read its files.
@@ -196,14 +197,14 @@ export class ToolchainRegistry {
 
   /** Whether the call's environment selects a compiler, assembler or library that is not the identified toolchain's. */
   runsOtherPrograms({ compiler, args, cwd, env }: CompilerStart): boolean {
-    const folders = pathFolders(env.get('PATH'), cwd)
+    const folders = () => pathFolders(env.get('PATH'), cwd)
     const entry = this.#entries.get(compiler)
     if (selectsOtherLibraries(this.#table, entry?.files ?? [], { cwd, env })) return true
     if (env.has(SHELL_START_VARIABLE) && startedByScript(compiler) !== undefined) return true
-    if (this.#wrappers.has(compiler) && findDriver(compiler, folders) !== entry?.toolchain?.driver) return true
+    if (this.#wrappers.has(compiler) && findDriver(compiler, folders()) !== entry?.toolchain?.driver) return true
     return (entry?.fromPath ?? []).some(({ name, file }) => {
       if (name === 'objcopy' && !args.some((arg) => arg.startsWith('-gsplit-dwarf'))) return false
-      const path = findInPath(name, folders)
+      const path = findInCallPath(name, env, cwd)
       return (
         path !== file?.path && !areSamePrograms(this.#table, path === undefined ? undefined : stampFile(path), file)
       )

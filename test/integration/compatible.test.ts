@@ -6,7 +6,7 @@ import { after, before, suite, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
 import { checkGroups } from '../../src/cli/selftest/group-check.ts'
-import { isJobList, type JobStatus } from '../../src/status/job-listing.ts'
+import { isJobList, isStats, type JobStatus } from '../../src/status/job-listing.ts'
 import { describeResult, mustRun, type Running, runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { askNode, flushCalls, flushNodes, workersOf } from '../lab/nodes.ts'
@@ -52,6 +52,7 @@ suite('a worker that has another build of the same clang version', { skip }, () 
   const compile = async (options: string, ...args: string[]) => {
     const since = systemClock.wallTime()
     const result = await hgbuild(...options.split(' '), CLANG, ...FLAGS, '-c', ...args)
+    assert.doesNotMatch(result.stderr, /call record/)
     return { ...result, job: await lastJob(since) }
   }
   const plain = (...args: string[]) => runCommand([CLANG, ...FLAGS, '-c', ...args], { cwd, env: client.env })
@@ -139,6 +140,18 @@ suite('a worker that has another build of the same clang version', { skip }, () 
       const { stderr, job } = await compile(REMOTELY, source)
       assert.deepEqual([stderr, job.peer], [(await plain(source)).stderr, peer])
     }
+  })
+
+  test('has its objects repeated by launchers, but only for calls that accept them', async () => {
+    const repeated = async () => (await askNode(client, 'stats', isStats)).repeated ?? 0
+    writeFileSync(join(cwd, 'again.c'), 'int again;\n')
+    await compile(REMOTELY, 'again.c')
+    await flushNodes(client)
+    const [object, before] = [read('again.o'), await repeated()]
+    const { job } = await compile(REMOTELY, 'again.c')
+    assert.deepEqual([read('again.o'), await repeated(), job.compatible?.split(' ')[0]], [object, before + 1, 'clang'])
+    await hgbuild(CLANG, ...FLAGS, '-c', 'again.c')
+    assert.notDeepEqual(read('again.o'), object)
   })
 
   test('leaves what only it rejects to the local compiler', async () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import fs, { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { after, mock, suite, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { TIMESTAMP_GRANULE_MS } from '../../src/base/files/settled.ts'
@@ -101,8 +101,10 @@ async function pathsReadBy(work: () => Promise<unknown>): Promise<readonly strin
 }
 
 /** The directories above a path count too, because checking the path passes through them. */
-function pathsNotedIn({ files, absences, folders, observations }: Dependencies): ReadonlySet<string> {
-  const noted = new Set<string>()
+function pathsNotedIn({ files, absences, folders, observations }: Dependencies, cwd: string): ReadonlySet<string> {
+  // A launcher repeats a search of PATH, which begins with this directory.
+  const searched = observations.filter(({ kind }) => kind === 'first-in-path')
+  const noted = new Set(searched.map(({ path }) => join(cwd, 'empty', basename(path))))
   for (const { path } of [...files, ...absences.flatMap(({ entries }) => entries), ...folders, ...observations])
     for (let at = path; !noted.has(at); at = dirname(at)) noted.add(at)
   return noted
@@ -123,12 +125,12 @@ for (const [compiler, suffix] of [
       assert.deepEqual([noted.areComplete, noted.obstacle], [true, undefined])
       for (const name of ['options', 'include/value.h', `bin/${compiler}`])
         assert.ok(read.includes(join(cwd, name)), name)
-      const paths = pathsNotedIn(noted)
+      const paths = pathsNotedIn(noted, cwd)
       assert.deepEqual(
         read.filter((path) => !paths.has(path)),
         [],
       )
-      assert.ok(!noted.variables.has('MAKEFLAGS') && !noted.readsTimes)
+      assert.ok(!noted.variables.has('MAKEFLAGS') && !noted.variables.has('PATH') && !noted.readsTimes)
       assert.ok(noted.variables.has('CPATH') && noted.harmlessEnvironment.variables.has('MAKEFLAGS'))
       const byStat = noted.observations.filter(({ kind, path }) => kind === 'stat' && path.startsWith(cwd))
       assert.deepEqual(
@@ -147,7 +149,7 @@ for (const [compiler, suffix] of [
       const spared = await pathsReadBy(async () => (shared = await plan('b', began)))
       assert.ok(!spared.includes(join(cwd, 'include/value.h')), 'the calls share their checks')
       assert.deepEqual([shared.areComplete, shared.obstacle], [true, undefined])
-      const paths = pathsNotedIn(shared)
+      const paths = pathsNotedIn(shared, cwd)
       assert.deepEqual(
         (await pathsReadBy(() => plan('b'))).filter((path) => !paths.has(path)),
         [],

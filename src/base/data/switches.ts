@@ -38,9 +38,7 @@ export function unclearRemote(env: Variables): string | undefined {
 
 /** An empty variable counts as unset. */
 function isAboutRemote(name: string, value: string | undefined): boolean {
-  return Boolean(value) && isNamedLikeRemote(name)
+  return Boolean(value) && NAMED_LIKE_REMOTE.test(name)
 }
 
-export function isNamedLikeRemote(name: string): boolean {
-  return /^HG_?(?:NO_?)?REMOTE?S?$/i.test(name)
-}
+export const NAMED_LIKE_REMOTE = /^HG_?(?:NO_?)?REMOTE?S?$/i

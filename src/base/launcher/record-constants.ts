@@ -1,7 +1,7 @@
 // What the node and the native launcher agree on about call records. Every export appears in src/launcher/constants.h.
 
 /** Covers the records, the node's state and the reports. It is part of a record's name, so no version reads another's. */
-export const RECORD_FORMAT = 2
+export const RECORD_FORMAT = 3
 /** Enough for the branches that a developer switches between. A miss checks them all. */
 export const RECORD_VERSIONS_MAX = 4
 /** A source of LLVM takes 100 KB. */
@@ -43,5 +43,6 @@ export const PATH_CHECKS = {
   replaceable: 5,
   noName: 6,
   answer: 7,
+  firstInPath: 8,
 } as const
 export const PATH_TYPES = { absent: 0, file: 1, folder: 2, other: 3, blocked: 4 } as const

@@ -1,6 +1,6 @@
-import { allowsRemote, isNamedLikeRemote, isOff, parseSwitch } from '../../base/data/switches.ts'
+import { allowsRemote, isOff, NAMED_LIKE_REMOTE, parseSwitch } from '../../base/data/switches.ts'
 import type { Moment } from '../../cache/cacheable.ts'
-import { Variables } from '../../inputs/variables.ts'
+import { namesMatching, Variables } from '../../inputs/variables.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { JobTimes } from './job-log.ts'
 import type { LauncherConnection, LauncherHello } from './launcher-connection.ts'
@@ -78,7 +78,7 @@ export function callOf(hello: LauncherHello, began: Moment, launcher?: LauncherC
   const env = new Variables(environmentOf({ hello }))
   const options = {
     build: env.get('HG_BUILD'),
-    remote: allowsRemote([...env.keys()].filter(isNamedLikeRemote).map((name) => [name, env.get(name)])),
+    remote: allowsRemote(namesMatching(env, NAMED_LIKE_REMOTE).map((name) => [name, env.get(name)])),
     cache: !isOff(env.get('HG_CACHE')) && env.get('HG_CACHE') !== 'replace',
     recache: env.get('HG_CACHE') === 'replace',
     fallback: !isOff(env.get('HG_FALLBACK')),

@@ -144,10 +144,25 @@ static bool check_no_name(struct comparison *comparison) {
 
 static bool check_answer(struct comparison *comparison) { return is_answer_confirmed(take_text(&comparison->paths)); }
 
+/* Leaves a relative directory, or one with `..`, to the node, which resolves those in its own way. */
+static bool check_first_in_path(struct comparison *comparison) {
+  const char *recorded = take_text(&comparison->paths), *name = strrchr(recorded, '/');
+  for (const char *next = getenv("PATH"); name != NULL && next != NULL && *next == '/';) {
+    size_t length = strcspn(next, ":");
+    char *path = text("%.*s%s", (int)length, next, name);
+    bool is_found = strcmp(path, recorded) == 0;
+    bool is_passed = !is_found && strstr(path, "/../") == NULL && type_at(AT_FDCWD, path) == TYPE_ABSENT;
+    free(path);
+    if (!is_passed) return is_found;
+    next += length + (next[length] == ':');
+  }
+  return false;
+}
+
 static bool (*const CHECKS[])(struct comparison *) = {
     [CHECK_FOLDER] = check_folder,       [CHECK_FILE] = check_file,           [CHECK_TYPE] = check_type,
     [CHECK_NO_FOLDER] = check_no_folder, [CHECK_REAL_PATH] = check_real_path, [CHECK_REPLACEABLE] = check_replaceable,
-    [CHECK_NO_NAME] = check_no_name,     [CHECK_ANSWER] = check_answer,
+    [CHECK_NO_NAME] = check_no_name,     [CHECK_ANSWER] = check_answer,       [CHECK_FIRST_IN_PATH] = check_first_in_path,
 };
 
 /* Looks up the first pair with the same value as `pairs[at]` in a hash table of positions, and adds `at` if it is the first. */

@@ -15,9 +15,15 @@ static bool ends_as_recorded(struct sha256 *hash, struct fields *variables, unsi
   return memcmp(digest, recorded, sizeof recorded) == 0;
 }
 
+/* A variable as the node would get it in a hello. */
+static const char *value_of(const char *name) {
+  const char *width = strcmp(name, WIDTH_VARIABLE) == 0 ? terminal_width() : NULL;
+  return width != NULL ? width + sizeof WIDTH_VARIABLE : getenv(name);
+}
+
 static void add_values(struct sha256 *hash, struct fields names) {
   while (names.at < names.end && !names.bad) {
-    const char *value = getenv(take_text(&names));
+    const char *value = value_of(take_text(&names));
     if (value != NULL) add_to_sha256(hash, "=", 1), add_to_sha256(hash, value, strlen(value));
     add_to_sha256(hash, "", 1);
   }
@@ -33,6 +39,7 @@ static void add_environment(struct sha256 *hash, struct fields unread) {
   qsort(sorted, count, sizeof *sorted, by_text);
   const char *next = take_text(&unread);
   for (char **entry = sorted; *entry != NULL; entry++) {
+    while (*next != '\0' && strncmp(*entry, next, strlen(next)) > 0) next = take_text(&unread);
     bool is_unread = *next != '\0' && strncmp(*entry, next, strlen(next)) == 0;
     const char *counted = is_unread ? next : *entry;
     add_to_sha256(hash, counted, strlen(counted) + 1);
@@ -41,17 +48,27 @@ static void add_environment(struct sha256 *hash, struct fields unread) {
   free(sorted);
 }
 
+/* For another call, the node may have drawn the recorded conclusion from this environment. */
+static bool is_marked(const unsigned char digest[DIGEST_BYTES]) {
+  struct fields mark = {digest, digest + DIGEST_BYTES, false};
+  uint32_t slot = STATE_SLOTS + take_u32(&mark) % ENVIRONMENT_SLOTS;
+  return slot_holds(slot, take_u32(&mark) | 1);
+}
+
 bool variables_are_as_recorded(struct fields variables) {
-  unsigned char digest[DIGEST_BYTES], query[DIGEST_BYTES];
-  struct sha256 values = begin_sha256(), whole = begin_sha256();
+  static const unsigned char BUILD_ID[] = "HG_BUILD=";
+  unsigned char digest[DIGEST_BYTES], conclusion[DIGEST_BYTES];
+  struct sha256 values = begin_sha256(), covered = begin_sha256();
   add_values(&values, take_fields(&variables));
   if (!ends_as_recorded(&values, &variables, digest)) return false;
-  take_into(&variables, query, sizeof query);
-  add_to_sha256(&whole, query, sizeof query);
-  add_environment(&whole, take_fields(&variables));
-  bool is_same = ends_as_recorded(&whole, &variables, digest);
-  /* For another call, the node may have found this environment to be as harmless as the recorded one. */
-  struct fields mark = {digest, digest + sizeof digest, false};
-  uint32_t slot = STATE_SLOTS + take_u32(&mark) % ENVIRONMENT_SLOTS;
-  return well_formed(&variables) && (is_same || slot_holds(slot, take_u32(&mark) | 1));
+  take_into(&variables, conclusion, sizeof conclusion);
+  add_to_sha256(&covered, conclusion, sizeof conclusion);
+  struct sha256 whole = covered;
+  add_environment(&covered, take_fields(&variables));
+  bool is_same = ends_as_recorded(&covered, &variables, digest);
+  if (!well_formed(&variables)) return false;
+  if (is_same || is_marked(digest)) return true;
+  add_environment(&whole, (struct fields){BUILD_ID, BUILD_ID + sizeof BUILD_ID, false});
+  end_sha256(&whole, digest);
+  return is_marked(digest);
 }

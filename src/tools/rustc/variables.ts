@@ -1,5 +1,6 @@
 import { isBelow } from '../../base/paths/is-below.ts'
 import type { Reads } from '../../inputs/reads.ts'
+import { namesMatching } from '../../inputs/variables.ts'
 import { targetFolderOf } from './crate-folders.ts'
 import type { RustcCommand } from './rustc-command.ts'
 
@@ -21,12 +22,11 @@ const REFUSED =
 const OF_CARGO = /^(?:OUT_DIR|CARGO(?:_(?:PKG|MANIFEST|BIN|CRATE)_[\w-]+|_PRIMARY_PACKAGE|_TARGET_TMPDIR)?)$/
 /** These belong to the sandbox, or steer the C library and the allocator. */
 const OF_WORKER = /^(?:(?:LD|GLIBC|GCONV|MALLOC|_RJEM)_\w+|PATH|TMPDIR|LOCPATH|NLSPATH|(?:CARGO_)?M(?:AKE)?FLAGS)$/
+const MAY_BE_KEYED = new RegExp([OF_RUSTC.source, OF_LINKERS.source, BUILD_DATE, 'CCACHE_PREFIX'].join('|'))
 const HASHED_LIBRARY = `*-${'[0-9a-f]'.repeat(16)}.so`
 
 export function refusedVariable(env: Variables): string | undefined {
-  return [...env.keys()].find(
-    (name) => REFUSED.test(name) && env.get(name) && !OF_MOLD.test(`${name}=${env.get(name)}`),
-  )
+  return namesMatching(env, REFUSED).find((name) => env.get(name) && !OF_MOLD.test(`${name}=${env.get(name)}`))
 }
 
 /** The variables that affect a compile whatever its source says, as `NAME=value`. */
@@ -34,7 +34,7 @@ export function keyedVariables(env: Variables, { links, options }: RustcCommand)
   const isUsualLink = !options.some(({ name }) => /^(?:--target|-Clinker|-Clink-args?)$/.test(name))
   const isOfLinker = (name: string) =>
     OF_LINKERS.test(name) || (name === BUILD_DATE && !isUsualLink) || (name === 'CCACHE_PREFIX' && !hasOwnPrefix(env))
-  return [...env.keys()]
+  return namesMatching(env, MAY_BE_KEYED)
     .filter((name) => OF_RUSTC.test(name) || (links && isOfLinker(name)))
     .map((name) => `${name}=${env.get(name)}`)
 }

@@ -4,6 +4,7 @@ import { programsMissing } from '../../lab/support.ts'
 import { RepeatFolder, UNCHECKED } from './repeat-folder.ts'
 
 const ONCE = '#pragma once\n#ifdef SEEN\nint twice;\n#endif\n#define SEEN\n'
+const OTHER_ASSEMBLER = `printf '#!/bin/sh\\nexec /usr/bin/as --defsym b=1 "$@"\\n' > bin/as; chmod +x bin/as`
 const includes = (...names: readonly string[]) => `printf '#include "%s"\\n' ${names.join(' ')} > a.c`
 
 /** Each has a shell command that makes `a.c`, the compiler's options, and a change after which the result differs. */
@@ -52,7 +53,7 @@ const CHANGES: Readonly<Record<string, { setUp: string; compiler: string; change
     setUp: `mkdir bin; echo 'int a;' > a.c`,
     env: 'PATH=$PWD/bin:$PATH',
     compiler: 'gcc',
-    change: `printf '#!/bin/sh\\nexec /usr/bin/as --defsym b=1 "$@"\\n' > bin/as; chmod +x bin/as`,
+    change: OTHER_ASSEMBLER,
   },
   'a variable with a search directory': {
     setUp: `mkdir 1 2; echo 'int a;' > 1/a.h; echo 'int b;' > 2/a.h; echo 1 > path; ${includes('a.h')}`,
@@ -89,6 +90,18 @@ test('a launcher notices a change of', { skip: programsMissing('gcc', 'clang'), 
       assert.deepEqual(folder.take(object), expected)
     })
   }
+
+  await t.test('an assembler in a directory that only another call has had in its PATH', async () => {
+    await folder.run('sh', '-c', `mkdir bin; echo 'int x;' > x.c; echo 'int y;' > y.c`)
+    const compile = (source: string) => `PATH=$PWD/bin:$PATH hgbuild gcc -c ${source}`
+    await folder.assertRepeated('hgbuild gcc -c x.c', 1)
+    await folder.assertRepeated(compile('y.c'), 1)
+    assert.equal(await folder.repeatedBy(compile('x.c')), 1)
+    const before = folder.take('x.o')
+    await folder.run('sh', '-ec', OTHER_ASSEMBLER)
+    assert.equal(await folder.repeatedBy(compile('x.c')), 0)
+    assert.notDeepEqual(folder.take('x.o'), before)
+  })
 
   await t.test('an output that becomes a symlink', async () => {
     folder.write('a.c', 'int a;\n')

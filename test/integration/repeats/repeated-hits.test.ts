@@ -9,7 +9,7 @@ import { flushNodes } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { RepeatFolder, UNCHECKED } from './repeat-folder.ts'
 
-const skip = programsMissing('gcc', 'g++', 'clang', 'make', 'strace')
+const skip = programsMissing('gcc', 'g++', 'clang', 'make', 'script', 'strace')
 
 const PROJECT = {
   'p/include/shared.h': '#define SHARED 1\n',
@@ -84,6 +84,30 @@ test('hits do not wait for the node', { skip }, async (t) => {
     const [first, second] = both.split(' && hgbuild').slice(1)
     await folder.assertRepeated(`export SESSION=2; cd p && hgbuild${first}`, 1)
     assert.equal(await folder.repeatedBy(`export SESSION=2; cd p && hgbuild${second}`), 1)
+  })
+
+  const circumstances = {
+    'one more variable': 'export TMUX_PANE=%1',
+    'one variable less': 'unset SESSION',
+    'a variable that only hgbuild reads': 'export HG_PROGRESS=off',
+    'another directory in PATH': 'PATH=$PWD/old:$PATH',
+  }
+  for (const [name, change] of Object.entries(circumstances)) {
+    await t.test(`with ${name}, once the node has seen one call`, async () => {
+      const compile = (source: string, setUp = ':') =>
+        `(export SESSION=1; ${setUp}; cd p && hgbuild gcc -Iinclude -c ${source})`
+      const usual = `${compile('a.c')} && ${compile('c.c')}`
+      await folder.assertRepeated(usual, 2)
+      await folder.assertRepeated(compile('c.c', change), 1)
+      assert.equal(await folder.repeatedBy(compile('a.c', change)), 1)
+      assert.equal(await folder.repeatedBy(usual), 2, 'back in the first terminal')
+    })
+  }
+
+  await t.test('in a wider window', async () => {
+    const inWindow = (columns: number) => `script -qec 'stty cols ${columns}; ${ONE}' /dev/null`
+    await folder.assertRepeated(inWindow(100), 1)
+    assert.equal(await folder.repeatedBy(inWindow(101)), 1)
   })
 
   await t.test('with warnings in an English locale, and for this processor', async () => {

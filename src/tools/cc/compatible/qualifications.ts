@@ -5,6 +5,7 @@ import { AgingMap } from '../../../base/collections/aging-map.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits/limits.ts'
+import { namesMatching } from '../../../inputs/variables.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import { isClang, offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
@@ -296,7 +297,9 @@ function probeClient(client: CompatibleClient): CompatibleClient {
 
 /** Identifies a build's compiler and target in verdicts. */
 function clientKey(client: CompatibleClient): string {
-  const variables = [...client.env].filter(([name]) => SELECTS_TARGET.test(name)).sort()
+  const variables = namesMatching(client.env, SELECTS_TARGET)
+    .map((name) => [name, client.env.get(name)])
+    .sort()
   return sha256(JSON.stringify([client.toolchain.id, absoluteArgs(client), variables]))
 }
 

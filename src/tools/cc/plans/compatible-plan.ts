@@ -5,6 +5,7 @@ import type { Accepted, Action, Alternative, RemotePlan } from '../../../contrac
 import type { Planned } from '../../../contract/tool.ts'
 import { type Call, hasOtherView, isTypedByUser } from '../../../execution/calls/call.ts'
 import type { RemoteResult } from '../../../execution/remote/remote-result.ts'
+import { waitUnnoted } from '../../../inputs/dependencies.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import { offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
@@ -55,7 +56,8 @@ export async function withCompatible(
   if (compilers.length === 0 && compatible.compilers.isProbing)
     return { ...plan, causes: { ...plan.causes, 'no-toolchain': 'compatible ones are still being tested' } }
   if (compilers.length === 0 || llvmMajor === undefined) return plan
-  const defaults = await compatible.drivers.defaults({ ...client, invocation })
+  // The defaults shape a worker's command. They do not change what a stored result is good for.
+  const defaults = await waitUnnoted(() => compatible.drivers.defaults({ ...client, invocation }))
   if (defaults === undefined) return plan
   // Version 0.3 paired different versions of LLVM, and 0.6 ignored `anyAppleOS`. Their results have other prefixes.
   const prefix = isAppleTarget(defaults.triple) && llvmMajor >= ANY_APPLE_OS_SINCE ? 'same-availability' : 'same-llvm'
