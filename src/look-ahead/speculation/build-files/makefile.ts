@@ -17,6 +17,7 @@ import {
   parsed,
   splitArguments,
 } from './make-syntax.ts'
+import { PatternIndex } from './pattern-index.ts'
 import { shellOutput } from './shell-output.ts'
 
 /** What the runs of make in one build share. */
@@ -54,6 +55,7 @@ export class Makefile {
   readonly #run: MakeRun
   /** Target-specific variables, by target and by pattern. */
   readonly #specific = { targets: new Map<string, Assignment[]>(), patterns: new Map<string, Assignment[]>() }
+  readonly #patternIndex = new PatternIndex()
   /** Whether a variable is exported. The empty name stands for all others. */
   readonly #exported = new Map<string, boolean>()
   #depth = 0
@@ -114,9 +116,10 @@ export class Makefile {
   /** The variables of a target, which its prerequisites inherit. */
   scopeOf(target: string, outer: MakeScope): MakeScope {
     const { targets, patterns } = this.#specific
-    this.#reader.spend(WORK.variable * patterns.size)
-    const matching = [...patterns].filter(([pattern]) => stemIn(pattern, target))
-    const ofPatterns = matching.sort(([a], [b]) => a.length - b.length).flatMap(([, all]) => all)
+    const candidates = this.#patternIndex.candidatesFor(target)
+    this.#reader.spend(WORK.variable * (this.#patternIndex.lookups + candidates.length))
+    const matching = candidates.filter((pattern) => stemIn(pattern, target)).sort((a, b) => a.length - b.length)
+    const ofPatterns = matching.flatMap((pattern) => patterns.get(pattern) ?? [])
     const assignments = [...ofPatterns, ...(targets.get(target) ?? [])]
     if (assignments.length === 0) return outer
     const scope = new MakeScope(outer)
@@ -263,6 +266,7 @@ export class Makefile {
         const inScope = () => (target.includes('%') ? scope : this.scopeOf(target, scope))
         const isSimple = assignment.operator.startsWith(':')
         const value = isSimple ? escaped(this.expander.expand(assignment.value, inScope())) : assignment.value
+        if (target.includes('%') && !specific.has(target)) this.#patternIndex.add(target)
         specific.set(target, [...(specific.get(target) ?? []), { ...assignment, value }])
       }
       return undefined
