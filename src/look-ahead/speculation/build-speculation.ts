@@ -47,6 +47,8 @@ interface OpenCall {
 
 /** How often to look for room, or for an output's directory, without an event. */
 const TICK_MS = 100
+/** While a build calls no compiler, steps that find nothing to do take about this share of the node's time. */
+const POLLING_SHARE = 0.01
 
 /** Supplies the queue with the compiles that one build will probably ask for. The queue decides where they run. */
 export class BuildSpeculation {
@@ -187,12 +189,13 @@ export class BuildSpeculation {
     try {
       while (!this.#stopping.signal.aborted && clock.now() - this.#calledAt < SILENT_MS) {
         const woken = this.#waker.next()
+        const began = clock.now()
         this.#isSaturated = false
         const isBusy = !this.#hasFailed && (await this.#step())
         if (isBusy) await this.#yieldToCalls()
         else {
           this.#batch?.close()
-          await (this.#isSaturated ? pause(clock, TICK_MS, this.#stopping.signal) : woken)
+          await (this.#isSaturated ? pause(clock, TICK_MS, this.#stopping.signal) : this.#rest(woken, began))
         }
       }
       this.guesses.dropAll()
@@ -201,6 +204,17 @@ export class BuildSpeculation {
       if (!this.#stopping.signal.aborted) log.info('a build is not looked ahead', { why: messageOf(error) })
       this.stop()
     }
+  }
+
+  /** Waits after a step that found nothing to do. Such a step is slow if it looks for thousands of missing directories. */
+  async #rest(woken: Promise<void>, stepBegan: number): Promise<void> {
+    const { clock } = this.#components
+    const calledAt = this.#calledAt
+    const restMs = Math.min((clock.now() - stepBegan) / POLLING_SHARE, stepBegan - calledAt)
+    const until = stepBegan + (this.guesses.size === 0 && this.#counts.running === 0 ? restMs : 0)
+    await woken
+    while (clock.now() < until && this.#calledAt === calledAt && !this.#stopping.signal.aborted)
+      await this.#waker.next()
   }
 
   /** Lets launchers go first. Batches keep the node busy for long, so with enough results in hand they wait for whole calls. */

@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { AgingMap } from '../../base/collections/aging-map.ts'
+import { getOrInsert } from '../../base/collections/memoize.ts'
 import { LISTED_COMPILES_MAX, PREDICTIONS_MAX } from '../../base/limits/speculation-limits.ts'
 import { baseName, withSuffix } from '../../base/paths/file-name.ts'
 import type { ListedCompile, Steps } from './build-files/build-file.ts'
@@ -52,7 +53,8 @@ export class Forecast<Call extends SeenCall> {
   #entries: Entry[] = []
   #ofCommand: readonly ListedCompile[] = []
   readonly #byCompile = new WeakMap<ListedCompile, Entry>()
-  readonly #bySource = new Map<string, Entry[]>()
+  /** By source, and then by directory and output: a build may compile one source thousands of times. */
+  readonly #bySource = new Map<string, Map<string, Entry>>()
   /** The latest first. */
   #examples: readonly Example<Call>[] = []
   readonly #recent = new AgingMap<Entry, Example<Call>>(RECENT_MAX)
@@ -85,7 +87,7 @@ export class Forecast<Call extends SeenCall> {
     const isIt = (listed: ListedCompile) =>
       stemOf(listed.output) === stem && this.pathOf(listed.cwd, listed.source) === source
     const find = () => {
-      const matching = this.#bySource.get(source)?.filter(({ listed }) => isIt(listed)) ?? []
+      const matching = [...(this.#bySource.get(source)?.values() ?? [])].filter(({ listed }) => isIt(listed))
       return matching.find(({ listed }) => this.pathOf(listed.cwd, listed.output) === output) ?? matching[0]
     }
     const expected = find()
@@ -167,11 +169,10 @@ export class Forecast<Call extends SeenCall> {
 
   #append(entry: Entry): void {
     const { listed, source } = entry
-    const others = this.#bySource.get(source) ?? []
-    const isKnown = others.some((other) => other.listed.output === listed.output && other.listed.cwd === listed.cwd)
-    if (isKnown || this.#entries.length >= LISTED_COMPILES_MAX) return
+    const key = `${listed.cwd}\0${listed.output}`
+    if (this.#entries.length >= LISTED_COMPILES_MAX || this.#bySource.get(source)?.has(key)) return
     entry.order = this.#entries.push(entry) - 1
-    this.#bySource.set(source, [...others, entry])
+    getOrInsert(this.#bySource, source, () => new Map()).set(key, entry)
   }
 
   #predict(entry: Entry): readonly Prediction<Call>[] {
