@@ -6,7 +6,7 @@ import { PATH_CHECKS, PATH_TYPES, RECORDS_FOLDER } from '../../../src/base/launc
 import { pathsOf, versionsIn } from '../../../src/repeats/record-format.ts'
 import { withoutLinks } from '../oracle/traced-files.ts'
 import { isDirectory } from './change.ts'
-import { entryOf } from './project.ts'
+import { ENVIRONMENT, entryOf } from './project.ts'
 
 /** The ways in which a launcher checks a path. */
 export const CHECKS = ['contents', 'stamp', 'absent name', 'absent path', 'absent directory'] as const
@@ -71,6 +71,12 @@ function parseChecks(block: Buffer): ReadonlyMap<string, Check> {
         break
       case PATH_CHECKS.realPath:
         text()
+        break
+      case PATH_CHECKS.firstInPath:
+        for (const searched of ENVIRONMENT.PATH.split(':')) {
+          if (searched === dirname(name)) break
+          add(join(searched, basename(name)), 'absent path')
+        }
         break
       default:
         assert.equal(kind, PATH_CHECKS.replaceable)
