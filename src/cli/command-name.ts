@@ -1,5 +1,6 @@
-import { existsSync, realpathSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, dirname, extname, join, resolve } from 'node:path'
+import { ifThere } from '../base/files/if-there.ts'
 import type { Terminal } from './terminal/terminal.ts'
 import { isProgram } from './wrappers/programs-in-path.ts'
 
@@ -57,11 +58,20 @@ export function programsNamed(name: string, env: Environment): readonly string[]
   return folders.flatMap((folder) => files.map((file) => resolve(folder, file))).filter(isProgram)
 }
 
-/**
- * In every version of hybridgrid, `hgbuild` is beside the file that `hg` links to. A version manager instead links
- * both names to one shim. Sharing a directory proves nothing: /usr/bin can hold Mercurial and a link to `hgbuild`.
- */
 function isOurs(program: string): boolean {
+  return isOurPackage(join(realpathSync(program), '../..')) || isOurShim(program)
+}
+
+/** Every installation has `package.json` and `bin/hg` in its root, wherever its `hgbuild` leads. */
+function isOurPackage(root: string): boolean {
+  return /"name":\s*"hybridgrid"/.test(ifThere(() => readFileSync(join(root, 'package.json'), 'utf8')) ?? '')
+}
+
+/**
+ * A package manager may write scripts for `hg` and `hgbuild` into one directory, or link both names to one shim. A link
+ * to an `hgbuild` elsewhere proves nothing: /usr/bin can hold Mercurial and such a link.
+ */
+function isOurShim(program: string): boolean {
   const real = realpathSync(program)
   const hgbuildBeside = (file: string) => {
     const hgbuild = join(dirname(file), `hgbuild${extname(program)}`)
