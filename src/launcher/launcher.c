@@ -24,7 +24,8 @@ int main(int argc, char **argv) {
   if (argc > 2 && strcmp(argv[1], RESTORE_OPTION) == 0) exec_restored(argv + 2);
   if (argc == 3 && strcmp(argv[1], SHELL_CHANGES_OPTION) == 0) print_shell_changes(argv[2]);
   if (argc == 2 && strcmp(argv[1], SPAWNER_OPTION) == 0) serve_as_spawner();
-  undo_shell_changes();
+  /* Within a build, the script's shell was started with the preload library, which is not meant for compilers. */
+  undo_shell_changes(build_arguments(argv) == NULL ? "LD_PRELOAD=" : NULL);
   char **build = build_arguments(argv);
   if (build != NULL) run_known_build(build);
   struct call call = read_call(argv);

@@ -58,7 +58,7 @@ void print_shell_changes(const char *shell) {
   exit(EXIT_SUCCESS);
 }
 
-void undo_shell_changes(void) {
+void undo_shell_changes(const char *skipped) {
   const char *hex = getenv(CHANGES_VARIABLE);
   if (hex == NULL) return;
   size_t size = strspn(hex, "0123456789abcdef") / 2;
@@ -66,5 +66,10 @@ void undo_shell_changes(void) {
   for (size_t at = 0; at < size; at++) bytes[at] = (char)strtoul((char[]){hex[2 * at], hex[2 * at + 1], '\0'}, NULL, 16);
   bytes[size] = '\0';
   unsetenv(CHANGES_VARIABLE);
-  environ = changed_environment(split(bytes, size));
+  char **changes = split(bytes, size), **next = changes;
+  for (char **each = changes; *each != NULL; each++) {
+    if (skipped == NULL || strncmp(*each, skipped, strlen(skipped)) != 0) *next++ = *each;
+  }
+  *next = NULL;
+  environ = changed_environment(changes);
 }

@@ -16,7 +16,7 @@
  */
 _Noreturn void print_shell_changes(const char *shell);
 
-/* Applies the changes that the script stored in HG_SHELL_CHANGES. */
-void undo_shell_changes(void);
+/* Applies the changes that the script stored in HG_SHELL_CHANGES, except one that begins with `skipped`, if given. */
+void undo_shell_changes(const char *skipped);
 
 #endif

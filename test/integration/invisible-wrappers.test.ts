@@ -106,6 +106,12 @@ suite('build tools that have the preload library', { skip: missing() || noLibrar
     assert.equal(await hgbuild('--quiet', ...look), await plain(...look))
   })
 
+  test('do not pass it to a compile under a second hgbuild', async (t) => {
+    const { hgbuild } = await prepare(t, true)
+    assert.match(await hgbuild('sh', '-c', 'hgbuild -v gcc -c a.c'), /: 1 here \(1 with no other machine\)/)
+    assert.match(await hgbuild('hgbuild', '--no-cache', 'gcc', '-c', 'a.c'), /: 1 here \(1 with no other machine\)/)
+  })
+
   test('pass that PATH to a driver that has no wrapper, whose errors name the real linker', async (t) => {
     const { project, plain, hgbuild } = await prepare(t, true)
     await project.run('ln', '-s', GCC, 'sdk/bin/gfortran')
