@@ -179,6 +179,14 @@ suite('with a mesh key, a compile with an unlisted option', { skip }, () => {
     await at.expect(`${command} b.c`, 'local cache')
   })
 
+  test('stays local if it expands a fixed date, while the next source still goes to the worker', async () => {
+    const at = project({ 'date.c': 'char date[] = __DATE__;\n' })
+    const [command, env] = ['gcc --unsigned-char -Isecond -c', { SOURCE_DATE_EPOCH: '1000000' }]
+    await at.expect(`${command} a.c`, 'local', { env })
+    await at.expect(`${command} date.c`, 'local cache', { env })
+    await at.expect(`${command} b.c`, 'peer', { env })
+  })
+
   test('stays local if it reads a further file, or asks the processor', async () => {
     const at = project({ 'more.h': 'int more;\n', 'more.rsp': '-include more.h\n' })
     for (const option of ['-Wp,@more.rsp', '--machine-tune=native'])

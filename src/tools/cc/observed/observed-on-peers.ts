@@ -68,7 +68,8 @@ export async function distributionOf(
   const parsed = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })
   const pack = async (): Promise<Prepared | undefined> => {
     const tree = await parsed.scan({ timeSlice: call.timeSlice })
-    if (!tree?.distributable || tree.clocks.usesDate || tree.clocks.usesTime) return undefined
+    // Even for a fixed date, the C library reads the time zone's file, which a worker lacks.
+    if (!tree?.distributable || tree.timeMacros?.usesDate || tree.timeMacros?.usesTime) return undefined
     const baseline = await baselines.of(observed.command, baselineArgs(invocation))
     return baseline && { tree, baseline }
   }

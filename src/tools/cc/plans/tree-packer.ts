@@ -43,6 +43,8 @@ export interface TreePackerComponents extends CompileTimeComponents {
 export interface PackedTree extends Packed {
   readonly shipment: TreeShipment
   readonly clocks: ClockUse
+  /** The time macros that it uses, even if SOURCE_DATE_EPOCH fixes them. */
+  readonly timeMacros?: ClockUse
   readonly inputs: () => InputPaths
   /** Every path that the latest scan examined. */
   readonly pathStates: () => readonly PathState[]
@@ -177,6 +179,7 @@ export class TreePacker {
       revision: built.isRevised ? 2 : !localOnly && recordsPreprocessing(invocation) ? 1 : undefined,
       shipment: { kind: 'tree', compiler, driver, tree, contents: (index) => built.bytes(index), lacked: built.lacked },
       clocks,
+      timeMacros: timed.macros,
       inputs: built.inputs,
       pathStates: built.pathStates,
       distributable,
