@@ -167,8 +167,8 @@ export const COMMON_REASONS = {
   },
   'preprocess-failed': {
     why: 'its inputs could not be listed, so the local compiler ran to report why',
-    brief: 'preprocessor errors',
-    counted: 'with preprocessor errors',
+    brief: 'errors in the source',
+    counted: 'with errors in the source',
     remedy: 'Fix the error that the compiler printed.',
     isExpected: true,
   },
@@ -269,8 +269,14 @@ export const LOCAL_CAUSES = {
 
 /** The causes that are counted apart, because the words of their reason would mislead. The codes appear in `--json`. */
 export const COUNTED_CAUSES = {
-  'too-short': { cause: LOCAL_CAUSES.brief, brief: 'too short to send', counted: 'too short to send' },
+  'too-short': {
+    reason: 'peers-busy',
+    cause: LOCAL_CAUSES.brief,
+    brief: 'too short to send',
+    counted: 'too short to send',
+  },
   'idle-core': {
+    reason: 'peers-busy',
     cause: LOCAL_CAUSES.idleCore,
     why: 'the build has `--all-cores`',
     brief: 'on an idle core',
@@ -278,6 +284,7 @@ export const COUNTED_CAUSES = {
     remedy: 'No action needed.',
   },
   'no-slots': {
+    reason: 'peers-busy',
     cause: LOCAL_CAUSES.slots,
     why: 'it could not be sent',
     brief: 'no other machine took work',
@@ -285,13 +292,22 @@ export const COUNTED_CAUSES = {
     remedy: 'No action needed: `hg peers` shows which of them are paused or on battery.',
   },
   'no-memory': {
+    reason: 'peers-busy',
     cause: LOCAL_CAUSES.memory,
     why: 'it could not be sent',
     brief: 'too little memory elsewhere',
     counted: 'too large for the memory of other machines',
     remedy: 'No action needed, unless it happens often: then close programs there, or add a machine with more memory.',
   },
-} as const satisfies Record<string, Partial<ReasonText> & { readonly cause: string }>
+  'peers-silent': {
+    reason: 'no-peers',
+    cause: 'the other machines were slow to answer',
+    why: 'it could not be sent',
+    brief: 'other machines slow to answer',
+    counted: 'while the other machines were slow to answer',
+    remedy: 'If this happens often, check their load and latency with `hg peers`.',
+  },
+} as const satisfies Record<string, Partial<ReasonText> & { readonly reason: LocalReason; readonly cause: string }>
 
 export type CountedCause = keyof typeof COUNTED_CAUSES
 

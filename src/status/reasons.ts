@@ -101,9 +101,12 @@ type Counts = Readonly<Record<string, number>>
 
 /** Counts by reason, with the causes that are counted apart taken out of theirs. */
 export function splitByCause(byReason: Counts, byCause: Counts = {}): Counts {
-  const { 'peers-busy': all = 0, ...others } = byReason
-  const rest = Object.values(byCause).reduce((left, count) => left - count, all)
-  return { ...others, ...byCause, ...(rest > 0 && { 'peers-busy': rest }) }
+  const rest = { ...byReason }
+  for (const [code, count] of Object.entries(byCause)) {
+    const reason = lookUp<{ readonly reason: string }>(COUNTED_CAUSES, code)?.reason ?? 'peers-busy'
+    rest[reason] = (rest[reason] ?? 0) - count
+  }
+  return Object.fromEntries(Object.entries({ ...rest, ...byCause }).filter(([, count]) => count > 0))
 }
 
 function labelsOf(code: string): Pick<ReasonText, 'brief' | 'counted' | 'one'> | undefined {

@@ -66,6 +66,7 @@ export const RUSTC_REASONS = {
       why: 'rustc could not be identified, or is a wrapper that cannot be followed',
       remedy: 'Put `$(rustc --print sysroot)/bin` first in PATH. If it is there already, run `hg doctor`.',
     },
+    'preprocess-failed': { why: 'rustc failed while listing its sources, so it ran locally to report the error' },
     'no-toolchain': { why: 'no other machine can run this rustc', remedy: FOR_WORKERS },
     'peers-unable': { why: 'the other machines declined it', remedy: FOR_WORKERS },
     'other-programs': {

@@ -46,6 +46,15 @@ suite('the summary of a build', () => {
     )
   })
 
+  test('slow peers are not called absent, and errors fit every language', () => {
+    const localReasons = { 'no-peers': 7, 'peers-busy': 2, 'preprocess-failed': 1 }
+    const summary = { compiles: 10, cached: 0, byPlace: {}, localReasons, localCauses: { 'peers-silent': 7 }, ms: 0 }
+    assert.match(
+      summaryLine(summary, 0),
+      /\(7 while the other machines were slow to answer, 2 because that was quickest, 1 with errors in the source\)/,
+    )
+  })
+
   test('what was ready when it began', () => {
     const summary = { compiles: 9, cached: 9, ahead: 7, byPlace: {}, localReasons: {}, ms: 0 }
     assert.equal(summaryLine(summary, 900), '9 compiles: 9 cached (7 ready before it began) · 900 ms')

@@ -91,7 +91,13 @@ const STORIES: readonly Story[] = [
     BUSY_HERE,
     WAIT,
   ],
-  ['a peer that fell silent is none', JOB, [peer('a', { silentMs: PEER_QUIET_MS })], BUSY_HERE, here('no-peers')],
+  [
+    'a peer that fell silent gets nothing, but is not called absent',
+    JOB,
+    [peer('a', { silentMs: PEER_QUIET_MS })],
+    BUSY_HERE,
+    { to: 'local', reason: 'no-peers', cause: 'the other machines were slow to answer' },
+  ],
   [
     'a compiler that no peer has runs here',
     JOB,
