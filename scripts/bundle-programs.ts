@@ -13,6 +13,8 @@ const BUILDER = 'scripts/build-copy.ts'
 const S3_THREAD = 'src/cache/remote/s3/s3-thread.ts'
 /** Started by src/tools/cc/includes/large-scans.ts. */
 const SCAN_THREAD = 'src/tools/cc/includes/scan-thread.ts'
+/** Loaded by src/cli/terminal/text-width.ts. */
+const UNICODE_WIDTH = 'src/cli/terminal/unicode-width.ts'
 
 /**
  * Bundles each program to `NAME.js` in `folder`. What `hg` loads late goes to `pieces/`: `hg peers` does not read libp2p. The
@@ -21,7 +23,9 @@ const SCAN_THREAD = 'src/tools/cc/includes/scan-thread.ts'
  */
 export async function bundlePrograms(packageFolder: string, folder: string): Promise<boolean> {
   const bundled = Promise.all(
-    [...PROGRAMS, CODE_CACHE, BUILDER, S3_THREAD, SCAN_THREAD].map((program) => bundle(packageFolder, program, folder)),
+    [...PROGRAMS, CODE_CACHE, BUILDER, S3_THREAD, SCAN_THREAD, UNICODE_WIDTH].map((program) =>
+      bundle(packageFolder, program, folder),
+    ),
   )
   const fits = await bundled.then(
     () => true,

@@ -13,6 +13,7 @@ import { askLost, lostNotice } from '../lost-notices.ts'
 import { askNetworks, untrustedNotice } from '../network-notices.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { type TableCell, textTable } from '../terminal/text-table.ts'
+import { textWidth } from '../terminal/text-width.ts'
 import { wrap } from '../terminal/wording.ts'
 
 /** Nodes announce themselves once a second, so refreshing faster shows nothing new. */
@@ -105,7 +106,7 @@ export function peersTable(
   const lines = textTable([head.slice(0, -1), ...rows])
     .trimEnd()
     .split('\n')
-  const width = Math.max(...lines.map((line) => stripVTControlCharacters(line).length))
+  const width = Math.max(...lines.map((line) => textWidth(stripVTControlCharacters(line))))
   if (compilers.every((labels) => width + 2 + labels.length <= columns)) {
     return textTable([head, ...rows.map((row, index) => [...row, compilers[index] ?? ''])])
   }

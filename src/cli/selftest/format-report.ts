@@ -2,6 +2,7 @@ import { printable } from '../../base/data/printable.ts'
 import { briefReason } from '../../status/reasons.ts'
 import type { Paint } from '../terminal/paint.ts'
 import { type PaintedCell, textTable } from '../terminal/text-table.ts'
+import { textWidth } from '../terminal/text-width.ts'
 import { counted, elapsed, wrap } from '../terminal/wording.ts'
 import {
   type Cell,
@@ -189,7 +190,7 @@ function fitted(
 }
 
 function widthOf(column: readonly PaintedCell[]): number {
-  return Math.max(...column.map(({ text }) => text.length))
+  return Math.max(...column.map(({ text }) => textWidth(text)))
 }
 
 function escaped(text: string): string {

@@ -1,5 +1,6 @@
 import { printable } from '../../base/data/printable.ts'
 import type { Paint } from './paint.ts'
+import { padding, textWidth } from './text-width.ts'
 
 /** A cell with a style, which does not count towards the column's width. */
 export interface PaintedCell {
@@ -13,7 +14,7 @@ export function textTable(rows: readonly (readonly TableCell[])[]): string {
   const widths: number[] = []
   for (const row of rows) {
     row.forEach((cell, column) => {
-      widths[column] = Math.max(widths[column] ?? 0, textOf(cell).length)
+      widths[column] = Math.max(widths[column] ?? 0, textWidth(textOf(cell)))
     })
   }
   return rows
@@ -24,7 +25,7 @@ export function textTable(rows: readonly (readonly TableCell[])[]): string {
 function shown(row: readonly TableCell[], cell: TableCell, width: number, column: number): string {
   const text = textOf(cell)
   const painted = typeof cell === 'string' ? text : cell.paint(text)
-  return column === row.length - 1 ? painted : painted + ' '.repeat(width - text.length)
+  return column === row.length - 1 ? painted : painted + padding(text, width)
 }
 
 function textOf(cell: TableCell): string {

@@ -4,6 +4,7 @@ import { type BuildStatus, buildProgress } from '../../status/history/builds.ts'
 import { busySlots, jobsOn, unavailableLabel } from '../../status/machine-jobs.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
 import { type Paint, PLAIN } from './paint.ts'
+import { endWithin, padding, startWithin, textWidth } from './text-width.ts'
 import { counted, cut, elapsed } from './wording.ts'
 
 export interface TopView {
@@ -41,15 +42,16 @@ export function topScreen(
   const slots = nodes.reduce((sum, node) => sum + node.slots, 0)
   const running = nodes.reduce((sum, node) => sum + busySlots(node, activity), 0)
   const head = `${counted(nodes.length, 'machine')}, ${running} of ${slots} slots busy`
-  const width = Math.min(24, Math.max(8, ...nodes.map(({ name }) => name.length)))
+  const width = Math.min(24, Math.max(8, ...nodes.map(({ name }) => textWidth(printable(name)))))
   const machines = nodes.flatMap((node) => {
     const files = filesOn(node.name, { activity, now }, columns - 2)
+    const name = startWithin(printable(node.name), width)
     const busy = busySlots(node, activity)
     const bar = node.slots === 0 ? '' : `[${'#'.repeat(Math.min(node.slots, busy)).padEnd(node.slots, '.')}]`
     const load =
       node.failing === true ? paint.bad('cannot compile') : (unavailableLabel(node) ?? `${busy}/${node.slots}`)
     return [
-      `${paint.strong(printable(node.name).slice(0, width).padEnd(width))}  ${load}  ${cut(bar, Math.max(12, columns - width - 12))}`,
+      `${paint.strong(name + padding(name, width))}  ${load}  ${cut(bar, Math.max(12, columns - width - 12))}`,
       ...files.map((file) => cut(`  ${file}`, columns)),
     ]
   })
@@ -89,7 +91,7 @@ function filesOn(
   return jobsOn(machine, activity).map(({ subject, startedAt, runsMs = now - startedAt, client, guess }) => {
     const before = `${elapsed(Math.max(0, runsMs)).padStart(8)}  `
     const after = `${client === machine ? '' : `  for ${client}`}${guess ? '  (started early)' : ''}`
-    const room = Math.max(PATH_MIN_COLUMNS, columns - before.length - after.length)
-    return before + (subject.length <= room ? subject : `…${subject.slice(1 - room)}`) + after
+    const room = Math.max(PATH_MIN_COLUMNS, columns - before.length - textWidth(after))
+    return before + (textWidth(subject) <= room ? subject : `…${endWithin(subject, room - 1)}`) + after
   })
 }

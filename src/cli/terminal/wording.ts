@@ -1,5 +1,6 @@
 import { printable } from '../../base/data/printable.ts'
 import { dayOf } from '../../status/history/day-counts.ts'
+import { startWithin, textWidth } from './text-width.ts'
 
 /** Formats a duration: `3 h 12 min`, `45 s`. */
 export function duration(ms: number): string {
@@ -44,10 +45,10 @@ export function listed(names: readonly string[]): string {
   return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`
 }
 
-/** Text as one printable line of at most `columns` characters; `…` marks a cut. */
+/** Text as one printable line that fits into `columns`; `…` marks a cut. */
 export function cut(text: string, columns: number): string {
   const line = printable(text)
-  return line.length <= columns ? line : `${line.slice(0, Math.max(0, columns - 1))}…`
+  return textWidth(line) <= columns ? line : `${startWithin(line, columns - 1)}…`
 }
 
 /** Breaks between words, but not inside a command in backticks, which people copy. */
@@ -55,7 +56,7 @@ export function wrap(text: string, width: number): readonly string[] {
   const lines: string[] = []
   for (const word of printable(text).match(/(?:`[^`]*`|\S)+/g) ?? []) {
     const last = lines.at(-1)
-    if (last !== undefined && last.length + 1 + word.length <= width) lines[lines.length - 1] = `${last} ${word}`
+    if (last !== undefined && textWidth(`${last} ${word}`) <= width) lines[lines.length - 1] = `${last} ${word}`
     else lines.push(word)
   }
   return lines
