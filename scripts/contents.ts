@@ -7,8 +7,13 @@ export const CONTENTS = 'contents'
 
 /** What every package has beside its programs: the manual, and the examples that it uses. */
 export const MANUAL_FILES = [
+  'README.md',
+  'ARCHITECTURE.md',
   'CHANGELOG.md',
+  'CONTRIBUTING.md',
   'docs/**/*.md',
+  'docs/*.png',
+  'docs/benchmarks/*.json',
   'examples/ci/*',
   'examples/monitoring/*',
   'examples/hello-mesh/Makefile',

@@ -7,7 +7,7 @@ import { type Advice, criticalPath, localReasons, reasonsMissed, slowest } from 
 import { Shares } from './builds.tsx'
 import { Explained } from './explanation.tsx'
 import { useFetched } from './fetched.ts'
-import { capital, counted, dayAndTime, describePlace, shortFolder, span } from './labels.ts'
+import { capital, counted, dayAndTime, describePlace, savedTime, shortFolder, span } from './labels.ts'
 import { Prose, Why } from './prose.tsx'
 import { useTitle } from './title.ts'
 
@@ -52,7 +52,7 @@ function Build({ page: { id, name, build, jobs, explanation } }: { readonly page
             value={build.compiles === 0 ? '–' : `${Math.floor((100 * build.cached) / build.compiles)} %`}
           />
           {links.length > 0 && <Fact name="Links" value={`${links.length} (${linksCached} cached)`} />}
-          <Fact name="Time saved (estimate)" value={build.savedMs === null ? '–' : span(build.savedMs)} />
+          <Fact name="Time saved (estimate)" value={savedTime(build)} />
         </dl>
         <Shares build={build} node={name} />
         <p class="muted">

@@ -1,6 +1,6 @@
 import { PEERS_MAX } from '../base/limits/limits.ts'
 import { type BuildStatus, buildProgress } from '../status/history/builds.ts'
-import { countsByPlace, dayAndTime, shortFolder, span } from './labels.ts'
+import { countsByPlace, dayAndTime, savedTime, shortFolder, span } from './labels.ts'
 import type { MeshView } from './store.ts'
 
 const SHOWN = 20
@@ -63,7 +63,7 @@ export function Builds({ mesh }: { readonly mesh: MeshView }) {
                 <td>
                   <Shares build={build} node={node} peersMax={PEERS_LISTED} />
                 </td>
-                <td class="side">{build.savedMs === null ? '–' : `≈ ${span(build.savedMs)}`}</td>
+                <td class="side">{savedTime(build)}</td>
               </tr>
             ))}
           </tbody>

@@ -1,4 +1,11 @@
-import { type Explanation, lookAheadText, NO_CHANGE, percent, TIME_PARTS } from '../status/explanation/explanation.ts'
+import {
+  type Explanation,
+  lookAheadText,
+  NO_CHANGE,
+  percent,
+  slotsText,
+  TIME_PARTS,
+} from '../status/explanation/explanation.ts'
 import { span } from './labels.ts'
 import { Prose } from './prose.tsx'
 import { ShortTable } from './short-table.tsx'
@@ -54,7 +61,7 @@ export function Explained({
           rows={machines.map(({ name, self, slots, compiles, busy, whyIdle }) => (
             <tr key={`${self} ${name}`}>
               <th scope="row">{name}</th>
-              <td class="side">{slots}</td>
+              <td class="side">{slotsText({ self, slots })}</td>
               <td class="side">{compiles}</td>
               <td>{percent(busy)}</td>
               <td class="files">{whyIdle ?? '–'}</td>

@@ -21,7 +21,7 @@ export function Gains({ mesh }: { readonly mesh: MeshView }) {
     <section class="card" aria-labelledby="gains-title">
       <h2 id="gains-title">CPU time in the last 7 days</h2>
       <p class="muted">
-        In all, the cache saved {total('cache')} and peers saved {total('peer')}.
+        In all, the cache saved {total('cache')} of CPU time, and peers saved {total('peer')}.
       </p>
       <ShortTable
         head={

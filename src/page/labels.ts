@@ -20,6 +20,12 @@ export function span(ms: number): string {
   return `${Math.floor(minutes / 60)} h ${minutes % 60} min`
 }
 
+/** The estimated time that a build was spared. Help that saved CPU time need not show in the build's duration. */
+export function savedTime({ savedMs, cached, remote, endedAt }: BuildStatus): string {
+  if (savedMs !== null) return `≈ ${span(savedMs)}`
+  return endedAt !== null && cached + remote > 0 ? 'only CPU time' : '–'
+}
+
 /** `1 machine`, `2 machines`. */
 export function counted(count: number, one: string): string {
   return `${count} ${one}${count === 1 ? '' : 's'}`

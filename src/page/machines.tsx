@@ -55,7 +55,8 @@ export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: M
                 {node.failing ? (
                   <span class="bad">cannot compile</span>
                 ) : (
-                  (unavailableLabel(node) ?? `${busySlots(node, activity.values())} of ${node.slots} busy`)
+                  (unavailableLabel(node) ??
+                  (node.slots === 0 ? 'none offered' : `${busySlots(node, activity.values())} of ${node.slots} busy`))
                 )}
               </td>
               <td class="files">{filesOn(node.name, activity.values())}</td>

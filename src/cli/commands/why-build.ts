@@ -7,6 +7,7 @@ import {
   NO_CHANGE,
   percent,
   type ReasonGroup,
+  slotsText,
   TIME_PARTS,
 } from '../../status/explanation/explanation.ts'
 import { isJobList } from '../../status/job-listing.ts'
@@ -76,7 +77,7 @@ export function buildText(
       head('MACHINE', 'SLOTS', 'COMPILES', 'BUSY', 'WHY IDLE'),
       ...machines.map((each) => [
         `${each.name}${each.self ? ' *' : ''}`,
-        String(each.slots),
+        slotsText(each),
         String(each.compiles),
         percent(each.busy),
         each.whyIdle ?? '-',

@@ -153,14 +153,16 @@ async function checkMemory({ ask }: CheckContext): Promise<Diagnosis> {
 
 async function checkPorts({ ask, settings }: CheckContext): Promise<Diagnosis> {
   const status = await ask('status', isNodeStatus).catch(() => undefined)
-  if (status !== undefined) return ok(`the node holds ${status.port} and ${status.httpPort}`)
+  if (status !== undefined)
+    return ok(`the node uses ${status.port} for other nodes and ${status.httpPort} for its web page`)
   const taken = [
     ...((await isFree(settings.port, undefined)) ? [] : [`${settings.port} for other nodes (--port)`]),
     ...((await isFree(settings.httpPort, settings.httpHost))
       ? []
       : [`${settings.httpPort} for status pages (--http-port)`]),
   ]
-  if (taken.length === 0) return ok(`${settings.port} and ${settings.httpPort} are free`)
+  if (taken.length === 0)
+    return ok(`${settings.port} for other nodes and ${settings.httpPort} for the web page are free`)
   return warn(
     `taken: ${taken.join(', ')}`,
     'choose other ports or stop the programs that use them; otherwise the node picks free ones',

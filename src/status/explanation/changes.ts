@@ -105,7 +105,7 @@ function slowLinks(facts: Facts): readonly Change[] {
   )
   if (link === undefined) return []
   const why = `the build waited for links, above all ${seconds(link.shareMs)} for ${link.call.subject}`
-  const faster = 'Use a faster linker, such as lld or mold, and leave link-time optimization to release builds.'
+  const faster = 'Use a faster linker, such as lld or mold.'
   const mayOverlap = link.shareMs <= time.linksMs / 2 && jobLimit(facts) < cores
   const remedy = mayOverlap ? `Run several links at once, as with \`-j${cores}\`. ${faster}` : faster
   return [{ code: 'slow-links', gainMs: time.linksMs, why, remedy }]

@@ -31,6 +31,11 @@ const isMachineUse = fields({
 })
 export type MachineUse = Shaped<typeof isMachineUse>
 
+/** A build uses all cores of its own machine, however few slots that machine offers to others. */
+export function slotsText({ self, slots }: Pick<MachineUse, 'self' | 'slots'>): string {
+  return self ? `${slots} ${slots === 1 ? 'core' : 'cores'}` : String(slots)
+}
+
 /** A change to a build or the mesh. `gainMs` estimates how much it can save at best. */
 const isChange = fields({ code: text, gainMs: number, why: text, remedy: text })
 export type Change = Shaped<typeof isChange>
