@@ -1,7 +1,7 @@
 import type { FastifyPluginAsync } from 'fastify'
 import type { Clock } from '../base/clock.ts'
 import { ACTIVITY_JOBS_MAX, HISTORY_JOBS_MAX_MS } from '../base/limits/limits.ts'
-import type { NodeActivity } from './activity.ts'
+import type { MeshBuilds, MeshJobs, NodeActivity } from './activity.ts'
 import type { JobStatus } from './job-listing.ts'
 import type { LiveFeed } from './live-feed.ts'
 import type { MeshActivity } from './mesh-activity.ts'
@@ -28,7 +28,7 @@ export function activityPages({ clock, activity, feed }: ActivityPagesComponents
       return jobsOfAll(await activity.since(0)).slice(-count)
     })
 
-    app.get('/builds', async () => {
+    app.get('/builds', async (): Promise<MeshBuilds> => {
       const nodes = await activity.since(clock.wallTime() - HISTORY_JOBS_MAX_MS)
       return nodes
         .flatMap(({ name, builds }) => builds.map((build) => ({ node: name, ...build })))
@@ -70,7 +70,7 @@ export function activityPages({ clock, activity, feed }: ActivityPagesComponents
 }
 
 /** The jobs of all nodes by end time, each with the name of its client. */
-function jobsOfAll(nodes: readonly NodeActivity[]): readonly (JobStatus & { readonly node: string })[] {
+function jobsOfAll(nodes: readonly NodeActivity[]): MeshJobs {
   const endOf = ({ startedAt, phases }: JobStatus) => startedAt + (phases['totalMs'] ?? 0)
   return nodes
     .flatMap(({ name, jobs }) => jobs.map((job) => ({ node: name, ...job })))

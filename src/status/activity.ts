@@ -1,4 +1,4 @@
-import { added, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
+import { added, both, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
 import { ACTIVITY_JOBS_MAX, PEERS_MAX } from '../base/limits/limits.ts'
 import type { RunningJob } from '../execution/calls/job-log.ts'
 import { isExplanation } from './explanation/explanation.ts'
@@ -39,22 +39,33 @@ export const isNodeActivity = fields({
 export type NodeActivity = Shaped<typeof isNodeActivity>
 export const isMeshActivity = list(isNodeActivity, PEERS_MAX + 1)
 
-/** One build and its jobs; null if the node does not have it. */
-export const isBuildPage = nullable(
-  fields({
-    id: text,
-    name: text,
-    build: isBuildStatus,
-    jobs: list(isJobStatus, ACTIVITY_JOBS_MAX),
-    explanation: added(isExplanation),
-  }),
-)
+/** The jobs and the builds of all nodes, each with the name of its node. */
+export const isMeshJobs = list(both(fields({ node: text }), isJobStatus), ACTIVITY_JOBS_MAX)
+export type MeshJobs = Shaped<typeof isMeshJobs>
+export const isMeshBuilds = list(both(fields({ node: text }), isBuildStatus), BUILDS_MAX * (PEERS_MAX + 1))
+export type MeshBuilds = Shaped<typeof isMeshBuilds>
+
+/** One build and its jobs. */
+export const isBuildDetails = fields({
+  id: text,
+  name: text,
+  build: isBuildStatus,
+  jobs: list(isJobStatus, ACTIVITY_JOBS_MAX),
+  explanation: added(isExplanation),
+})
+/** Null if the node does not have the build. */
+export const isBuildPage = nullable(isBuildDetails)
 export type BuildPage = Shaped<typeof isBuildPage>
 
-/** One job with its command line; null if it has been pruned. `words` is empty if only the command line has. */
-export const isJobPage = nullable(
-  fields({ name: text, job: isJobStatus, cwd: text, words: list(text, Number.POSITIVE_INFINITY) }),
-)
+/** One job with its command line. `words` is empty if the command line has been pruned. */
+export const isJobDetails = fields({
+  name: text,
+  job: isJobStatus,
+  cwd: text,
+  words: list(text, Number.POSITIVE_INFINITY),
+})
+/** Null if the job has been pruned. */
+export const isJobPage = nullable(isJobDetails)
 export type JobPage = Shaped<typeof isJobPage>
 
 export interface OwnActivityParts {

@@ -1,4 +1,4 @@
-import { added, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
+import { added, both, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
 import { isSharingAdvice, type MissReason } from '../cache/miss-reason.ts'
 import { isReasonWithCause } from '../cache/uncached.ts'
 import type { JobRecord, JobTotals } from '../execution/calls/job-log.ts'
@@ -64,8 +64,8 @@ const hasOutlook = fields({
 })
 
 /** A file's last job, as `hg why` describes it. */
-export type LastCall = JobStatus & Shaped<typeof hasOutlook>
-export const isLastCall = (value: unknown): value is LastCall => isJobStatus(value) && hasOutlook(value)
+export const isLastCall = both(isJobStatus, hasOutlook)
+export type LastCall = Shaped<typeof isLastCall>
 
 export const isJobList = list(isJobStatus, JOBS_LISTED_MAX)
 

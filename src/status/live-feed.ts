@@ -1,20 +1,22 @@
 import { pause } from '../base/async/repeat.ts'
 import type { Clock } from '../base/clock.ts'
+import { added, fields, number, type Shaped } from '../base/data/shape.ts'
 import { ACTIVITY_INTERVAL_MS, ACTIVITY_SPAN_MS, WATCHERS_MAX } from '../base/limits/limits.ts'
-import type { NodeActivity } from './activity.ts'
-import type { LostPeer } from './lost-listing.ts'
+import { isMeshActivity, type NodeActivity } from './activity.ts'
+import { isLostList, type LostPeer } from './lost-listing.ts'
 import type { MeshActivity } from './mesh-activity.ts'
-import type { WorkerStatus } from './snapshot.ts'
+import { isWorkerList, type WorkerStatus } from './snapshot.ts'
 
 /** One event for the web page. The first covers the last hour, later ones only what is new. */
-export interface LiveNews {
+export const isLiveNews = fields({
   /** By the serving node's clock, like all times in the event. */
-  readonly now: number
-  readonly nodes: readonly WorkerStatus[]
+  now: number,
+  nodes: isWorkerList,
   /** Absent before version 0.5.0. */
-  readonly lost?: readonly LostPeer[]
-  readonly activity: readonly NodeActivity[]
-}
+  lost: added(isLostList),
+  activity: isMeshActivity,
+})
+export type LiveNews = Shaped<typeof isLiveNews>
 
 export interface LiveFeedComponents {
   readonly clock: Clock

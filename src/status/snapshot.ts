@@ -13,7 +13,7 @@ import { isLostList } from './lost-listing.ts'
 export type FoundBy = 'mdns' | 'address' | 'member' | 'inbound'
 
 /** One node of the mesh, as the answering node sees it. `/workers` and `hg peers` are lists of these. */
-const isWorkerStatus = fields({
+export const isWorkerStatus = fields({
   name: text,
   /** Null for version 0.1.0, which does not announce it. */
   version: added(nullable(text)),
@@ -127,7 +127,7 @@ export const isBuildSummary = fields({
   serialLtoMs: added(number),
   /** Set for a long serial build that `--all-cores` would have helped. */
   leftCoresIdle: added(flag),
-  /** Those of the compiles with the reason `peers-busy` whose cause is counted apart. */
+  /** The parts of `localReasons` whose cause is counted apart. */
   localCauses: added(counts),
   /** Two of those counts, under the names that 0.6.0 gave them. */
   tooShort: added(number),

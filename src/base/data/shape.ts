@@ -4,14 +4,36 @@ export type Shape<T> = (value: unknown) => value is T
 /** The type that a shape checks for, so that it need not be declared twice. */
 export type Shaped<S> = S extends Shape<infer T> ? T : never
 
-export const text: Shape<string> = (value): value is string => typeof value === 'string'
+export type JsonSchema = Readonly<Record<string, unknown>>
+
+/** Makes a shape's JSON Schema from those of its parts. */
+type Describe = (schemaOf: (part: Shape<unknown>) => JsonSchema) => JsonSchema
+
+/** The shapes that HTTP responses consist of can describe themselves, for /openapi.json. */
+export type DescribedShape<T> = Shape<T> & { describe?: Describe }
+
+function described<T>(shape: DescribedShape<T>, describe: Describe): Shape<T> {
+  shape.describe = describe
+  return shape
+}
+
+export const text: Shape<string> = described(
+  (value): value is string => typeof value === 'string',
+  () => ({ type: 'string' }),
+)
 
 /** A string without NUL, which a system call would truncate. */
 export const cleanText: Shape<string> = (value): value is string => text(value) && !value.includes('\0')
 
-export const number: Shape<number> = (value): value is number => typeof value === 'number' && Number.isFinite(value)
+export const number: Shape<number> = described(
+  (value): value is number => typeof value === 'number' && Number.isFinite(value),
+  () => ({ type: 'number' }),
+)
 
-export const flag: Shape<boolean> = (value): value is boolean => typeof value === 'boolean'
+export const flag: Shape<boolean> = described(
+  (value): value is boolean => typeof value === 'boolean',
+  () => ({ type: 'boolean' }),
+)
 
 export const amount: Shape<number> = (value): value is number =>
   typeof value === 'number' && value >= 0 && value <= Number.MAX_SAFE_INTEGER
@@ -31,30 +53,59 @@ export function bytesUpTo(max: number): Shape<Uint8Array> {
 }
 
 export function word<const T extends string>(...words: readonly T[]): Shape<T> {
-  return (value): value is T => words.some((each) => each === value)
+  return described(
+    (value): value is T => words.some((each) => each === value),
+    () => ({ type: 'string', enum: words }),
+  )
 }
 
 export function nullable<T>(shape: Shape<T>): Shape<T | null> {
-  return (value): value is T | null => value === null || shape(value)
+  return described(
+    (value): value is T | null => value === null || shape(value),
+    (schemaOf) => ({ anyOf: [schemaOf(shape), { type: 'null' }] }),
+  )
 }
 
 /** An optional field, which nodes of earlier versions omit. */
 export function added<T>(shape: Shape<T>): Shape<T | undefined> {
-  return (value): value is T | undefined => value === undefined || shape(value)
+  return described(
+    (value): value is T | undefined => value === undefined || shape(value),
+    (schemaOf) => schemaOf(shape),
+  )
 }
 
 export function list<T>(item: Shape<T>, maxItems: number): Shape<readonly T[]> {
-  return (value): value is readonly T[] => Array.isArray(value) && value.length <= maxItems && value.every(item)
+  return described(
+    (value): value is readonly T[] => Array.isArray(value) && value.length <= maxItems && value.every(item),
+    (schemaOf) => ({ type: 'array', items: schemaOf(item) }),
+  )
 }
 
 /** A record of numbers. */
-export const counts: Shape<Readonly<Record<string, number>>> = (value): value is Readonly<Record<string, number>> =>
-  isObject(value) && Object.values(value).every(number)
+export const counts: Shape<Readonly<Record<string, number>>> = described(
+  (value): value is Readonly<Record<string, number>> => isObject(value) && Object.values(value).every(number),
+  (schemaOf) => ({ type: 'object', additionalProperties: schemaOf(number) }),
+)
 
 /** An object with at least these fields. Unknown fields, such as those of later versions, are ignored. */
 export function fields<T extends object>(shapes: { readonly [K in keyof T]: Shape<T[K]> }): Shape<Fields<T>> {
   const wanted: readonly [string, Shape<unknown>][] = Object.entries(shapes)
-  return (value): value is Fields<T> => isObject(value) && wanted.every(([name, shape]) => shape(value[name]))
+  return described(
+    (value): value is Fields<T> => isObject(value) && wanted.every(([name, shape]) => shape(value[name])),
+    (schemaOf) => ({
+      type: 'object',
+      properties: Object.fromEntries(wanted.map(([name, shape]) => [name, schemaOf(shape)])),
+      required: wanted.flatMap(([name, shape]) => (shape(undefined) ? [] : name)),
+    }),
+  )
+}
+
+/** An object with the fields of two shapes. */
+export function both<A, B>(first: Shape<A>, second: Shape<B>): Shape<A & B> {
+  return described(
+    (value): value is A & B => first(value) && second(value),
+    (schemaOf) => ({ allOf: [schemaOf(first), schemaOf(second)] }),
+  )
 }
 
 /** Makes optional every field that may be undefined. */
