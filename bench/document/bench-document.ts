@@ -2,21 +2,28 @@ import { counted } from '../../src/cli/terminal/wording.ts'
 import type { SuiteResult, Table } from '../results.ts'
 import type { Suite } from '../suite.ts'
 import { shownTables, suiteTable } from './suite-table.ts'
+import type { Versions } from './versions.ts'
 
 /** What the document needs to know of a suite, besides its results. */
 export type SuiteDescription = Pick<Suite, 'name' | 'title' | 'question' | 'quick'>
 
+export interface RawData {
+  /** The directory of the results, relative to the document. */
+  readonly folder: string
+  readonly versions: Versions
+}
+
 const HEAD = `# Benchmarks
 
-\`npm run bench -- SUITE\` measures a suite on simulated machines, and writes this page. [The method](development/benchmarks.md) describes the machines and the other tools, and [Where the time goes](development/performance.md) explains the results. Each suite's name links to its raw data.
+\`npm run bench -- SUITE\` measures a suite on simulated machines, and writes this page. [The method](development/benchmarks.md) describes the machines and the other tools, and [Where the time goes](development/performance.md) explains the results. Each suite's name links to its raw data. A table names the first release that contains the measured commit.
 
 Tools take turns, except for plain make on the desk, and times are medians. **The bold figure is hybridgrid's time divided by the other tool's: below 1, hybridgrid wins.** It is the median of the rounds' ratios, followed by their range, so it can differ from the ratio of the two median times. Trust ratios more than times, and expect them to move by a tenth between runs.`
 
-/** Writes the whole document from the suites' results. `data` is their folder, relative to it. */
+/** Writes the whole document from the suites' results. */
 export function benchDocument(
   suites: readonly SuiteDescription[],
   results: readonly SuiteResult[],
-  data: string,
+  data: RawData,
 ): string {
   const resultOf = ({ name }: SuiteDescription) => results.find(({ suite }) => suite === name)
   const sections = suites.flatMap((suite) => {
@@ -28,15 +35,21 @@ export function benchDocument(
   return `${[HEAD, ...scope, ...sections, ...setupSection(results)].join('\n\n')}\n`
 }
 
-function runLine(result: SuiteResult): string {
+function runLine(result: SuiteResult, versions: Versions): string {
   const rounds = roundsOf(latestTables(result))
   const rows = latestTables(result).flatMap((table) => table.rows)
   const fewer = rows.flatMap(({ contender, runs: { length } }) =>
     length > 0 && length < rounds ? `${contender} in ${length}` : [],
   )
   const exceptions = fewer.length > 0 ? ` (${[...new Set(fewer)].join(', ')})` : ''
-  const isMixed = rows.some(({ runs }) => runs.some(({ revision }) => revision && revision !== result.revision))
-  return `Measured ${result.takenAt.slice(0, 10)} at ${isMixed ? 'revisions up to' : 'revision'} \`${result.revision}\`, in ${counted(rounds, 'round')}${exceptions}.`
+  return `Measured ${result.takenAt.slice(0, 10)} with ${versionText(latestTables(result), result.revision, versions)}, in ${counted(rounds, 'round')}${exceptions}.`
+}
+
+/** The runs of one table can be measured at different times. */
+function versionText(tables: readonly Table[], revision: string, versions: Versions): string {
+  const runs = tables.flatMap(({ rows }) => rows.flatMap((row) => row.runs))
+  const revisions = [revision, ...runs.flatMap((run) => run.revision ?? [])]
+  return [...new Set(revisions.map((each) => versions[each] ?? 'an unknown version'))].sort().join(' and ')
 }
 
 function latestTables({ tables }: SuiteResult): readonly Table[] {
@@ -44,12 +57,15 @@ function latestTables({ tables }: SuiteResult): readonly Table[] {
 }
 
 /** The lines that the latest run left out, in one table for each revision. */
-function earlierTables({ tables }: SuiteResult): readonly string[] {
+function earlierTables({ tables }: SuiteResult, versions: Versions): readonly string[] {
   const byRevision = Map.groupBy(shownTables(tables), ({ revision }) => revision)
   return [...byRevision].flatMap(([revision, earlier]) =>
     revision === undefined
       ? []
-      : [`Measured at revision \`${revision}\`, in ${counted(roundsOf(earlier), 'round')}:`, suiteTable(earlier)],
+      : [
+          `Measured with ${versionText(earlier, revision, versions)}, in ${counted(roundsOf(earlier), 'round')}:`,
+          suiteTable(earlier),
+        ],
   )
 }
 
@@ -58,16 +74,19 @@ function roundsOf(tables: readonly Table[]): number {
   return Math.min(...tables.map(({ rows }) => Math.max(...rows.map(({ runs }) => runs.length))))
 }
 
-function suiteSection(suite: SuiteDescription, result: SuiteResult, data: string): string {
+function suiteSection(suite: SuiteDescription, result: SuiteResult, data: RawData): string {
   const { name } = suite
   const { title, question } = (result.quick ? suite.quick : undefined) ?? suite
   return [
     `## ${title}`,
-    [`[\`${name}\`](${data}/${name}.json):`, result.question ?? question, runLine(result), ...caveats(result)].join(
-      ' ',
-    ),
+    [
+      `[\`${name}\`](${data.folder}/${name}.json):`,
+      result.question ?? question,
+      runLine(result, data.versions),
+      ...caveats(result),
+    ].join(' '),
     suiteTable(latestTables(result)),
-    ...earlierTables(result),
+    ...earlierTables(result, data.versions),
   ].join('\n\n')
 }
 
@@ -83,7 +102,7 @@ function setupSection(results: readonly SuiteResult[]): readonly string[] {
   const versions = results
     .flatMap(({ contenders }) => contenders)
     .map(({ version }) => version)
-    .filter((version) => !/^\d/.test(version)) // Each suite names its revision of hybridgrid.
+    .filter((version) => !/^\d/.test(version)) // Each suite names its version of hybridgrid.
   const machines = [...new Set(results.map(({ machine }) => `- ${machine}`))].join('\n')
   return [
     '## Machines and versions',

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { isSuiteResult, type SuiteResult } from '../results.ts'
 import { benchDocument, type SuiteDescription } from './bench-document.ts'
 import { withHeadline } from './headline.ts'
+import { updateVersions } from './versions.ts'
 
 /** Where the document and what belongs to it are kept. */
 export interface DocumentLocation {
@@ -29,7 +30,8 @@ export async function writeDocument(place: DocumentLocation, suites: readonly Su
   const { folder, file, data, readme } = place
   const results = await keptResults(place, suites)
   const path = join(folder, file)
-  await writeFile(path, benchDocument(suites, results, data))
+  const versions = await updateVersions(join(folder, data), results)
+  await writeFile(path, benchDocument(suites, results, { folder: data, versions }))
   if (readme !== undefined) await writeFile(readme, withHeadline(await readFile(readme, 'utf8'), results))
   return path
 }

@@ -6,6 +6,7 @@ import { benchDocument } from '../../../bench/document/bench-document.ts'
 import { figure, ratio } from '../../../bench/document/figures.ts'
 import { withHeadline } from '../../../bench/document/headline.ts'
 import { suiteTable } from '../../../bench/document/suite-table.ts'
+import { comingVersion, keptVersions } from '../../../bench/document/versions.ts'
 import { keptResults } from '../../../bench/document/write-results.ts'
 import { isSuiteResult, type Row, type SuiteResult, type Table, withStoredTables } from '../../../bench/results.ts'
 import { SUITES } from '../../../bench/suites/all.ts'
@@ -78,13 +79,14 @@ describe('the table of a suite', () => {
 
 describe('the document', () => {
   const suite = { name: 'single-file', title: 'One file', question: 'How long?' }
-  const files = 'benchmarks'
+  const files = { folder: 'benchmarks', versions: { abc: '0.2.0', old: '0.1.0' } }
 
   test('in the repository is what the recorded results give', async () => {
     const folder = join(import.meta.dirname, '../../../docs')
     const read = (name: string) => readFileSync(join(folder, name), 'utf8')
     const results = await keptResults({ folder, file: 'BENCHMARKS.md', data: 'benchmarks' }, SUITES)
-    const expected = benchDocument(SUITES, results, files)
+    const versions = await keptVersions(join(folder, files.folder))
+    const expected = benchDocument(SUITES, results, { ...files, versions })
     assert.equal(read('BENCHMARKS.md'), expected, 'run: npm run bench -- --write-only')
     assert.equal(
       read('../README.md'),
@@ -93,10 +95,10 @@ describe('the document', () => {
     )
   })
 
-  test('says where, when and at which revision the suites ran, and links their data', () => {
+  test('says where, when and with which version the suites ran, and links their data', () => {
     const text = benchDocument([suite], [RESULT], files)
     assert.match(text, /^## One file\n\n\[`single-file`\]\(benchmarks\/single-file\.json\): How long\? /m)
-    assert.match(text, / Measured 2026-01-02 at revision `abc`, in 2 rounds\.$/m)
+    assert.match(text, / Measured 2026-01-02 with 0\.2\.0, in 2 rounds\.$/m)
     assert.match(text, /^- a machine$/m)
     assert.doesNotMatch(text, /quick look|Only \d|broke off|Not measured/)
   })
@@ -105,8 +107,8 @@ describe('the document', () => {
     const contenders = [{ name: 'distcc', version: 'distcc 3.3', settings: [] }]
     const older = { ...RESULT, suite: 'micro', takenAt: '2026-01-01T10:00:00.000Z', revision: 'old', contenders }
     const text = benchDocument([suite, { ...suite, name: 'micro' }], [RESULT, older], files)
-    assert.match(text, /^\[`single-file`.* Measured 2026-01-02 at revision `abc`/m)
-    assert.match(text, /^\[`micro`.* Measured 2026-01-01 at revision `old`/m)
+    assert.match(text, /^\[`single-file`.* Measured 2026-01-02 with 0\.2\.0/m)
+    assert.match(text, /^\[`micro`.* Measured 2026-01-01 with 0\.1\.0/m)
     assert.match(text, /^Versions: distcc 3\.3; distcc 3\.4\.$/m)
   })
 
@@ -119,7 +121,7 @@ describe('the document', () => {
       ['a', 'b', 'c', 'new'],
     )
     const text = benchDocument([suite], [{ ...RESULT, tables }], files)
-    assert.match(text, /^\|new\|.*^Measured at revision `old`, in 2 rounds:$.*^\|a\|[^\n]*\n\|c\|/ms)
+    assert.match(text, /^\|new\|.*^Measured with 0\.1\.0, in 2 rounds:$.*^\|a\|[^\n]*\n\|c\|/ms)
   })
 
   test('marks a quick look, and names what was compiled in it', () => {
@@ -166,6 +168,10 @@ test("the README's table has two digits, and only work that was measured", () =>
     withHeadline(`Before\n\n${header}|old|1|2|3|\n\nAfter\n`, [curl]),
     `Before\n\n${header}|curl from scratch on the simulated desk|300 s|distcc, 500 s|0.60|2|\n\nAfter\n`,
   )
+})
+
+test('a new measurement belongs to the coming release, whether or not its number is set', () => {
+  assert.deepEqual([comingVersion('0.9.0', '0.9.0'), comingVersion('1.0.0', '0.9.0')], ['0.10.0', '1.0.0'])
 })
 
 describe('figures', () => {
