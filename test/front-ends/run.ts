@@ -13,7 +13,7 @@ import { PYTHON_FRONT_ENDS } from './python.ts'
 import { PYTORCH } from './pytorch.ts'
 import { startClientAndWorker, Workspace } from './workspace.ts'
 
-// Builds with real package managers, without a network, and prints the table of docs/front-ends.md.
+// Builds with real package managers, without a network, and prints a table for docs/development/full-builds.md.
 // Usage, as root: npm run test:front-ends -- [NAME]...
 
 const FRONT_ENDS: Readonly<Record<string, FrontEnd>> = {
