@@ -1,6 +1,7 @@
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { FAMILIES } from '../families/families.ts'
 import { forwardedArgs } from '../option-allowlist/forwarded.ts'
+import { isPortableFrontendOption } from '../option-allowlist/inner-names.ts'
 
 /** What a compile requires of a compatible compiler. */
 export interface CompileNeeds {
@@ -20,7 +21,8 @@ export function compileNeeds(invocation: CompileInvocation): CompileNeeds | unde
   const names = options.map(({ args: [name = ''] }) => name)
   if (names.some((name) => IDENTICAL_ONLY.test(name))) return undefined
   // What bypasses the driver is missing from the defaults that it reports.
-  if (options.some(({ args, stage }) => stage !== 'macro' && forwardedArgs(args) !== undefined)) return undefined
+  const forwarded = options.filter(({ args, stage }) => stage !== 'macro' && forwardedArgs(args) !== undefined)
+  if (!forwarded.every(({ args }) => isPortableFrontendOption(args))) return undefined
   const lto = names.findLast((name) => /^-f(?:no-lto|lto(?:=.*)?)$/.test(name)) ?? '-fno-lto'
   return { language, lto: lto === '-fno-lto' ? 'none' : lto === '-flto=thin' ? 'thin' : 'full' }
 }

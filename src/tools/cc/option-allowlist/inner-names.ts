@@ -1,5 +1,5 @@
 import { LLVM_SWITCHES } from './llvm-switches.ts'
-import { optionTable } from './option.ts'
+import { matchOption, optionTable } from './option.ts'
 
 /**
  * Options for clang's front end (`-Xclang`) and for LLVM (`-mllvm`) that only affect code generation. Hundreds of
@@ -12,18 +12,14 @@ export const FRONTEND_OPTIONS = optionTable([
     value: 'none',
     names: `-disable-O0-optnone -disable-lifetime-markers -disable-noundef-analysis -enable-noundef-analysis
       -disable-red-zone -fmerge-functions -vectorize-loops -vectorize-slp -no-opaque-pointers -opaque-pointers
-      -debug-info-kind=constructor -debug-info-kind=limited -fexperimental-assignment-tracking=disabled
-      -flto-visibility-public-std`,
+      -debug-info-kind=constructor -debug-info-kind=limited -fexperimental-assignment-tracking=disabled`,
     means: { stage: 'both', needsTree: 'unknown-option' },
   },
   { value: 'none', names: '-fuse-ctor-homing', means: { stage: 'both', paths: 'none', needsTree: 'unknown-option' } },
   // CMake selects the runtime library and the debug format for MSVC targets with these.
-  { value: 'glued', names: '--dependent-lib=', means: { stage: 'both', paths: 'none', needsTree: 'unknown-option' } },
-  {
-    value: 'none',
-    names: '-gcodeview',
-    means: { stage: 'both', trait: 'one-call', needsTree: 'recorded-command-line' },
-  },
+  { value: 'glued', names: '--dependent-lib=', means: { stage: 'both', paths: 'none' } },
+  { value: 'none', names: '-flto-visibility-public-std', means: { stage: 'both' } },
+  { value: 'none', names: '-gcodeview', means: { stage: 'both', trait: 'one-call' } },
   // A directory below the sysroot. Emscripten passes it.
   {
     value: 'glued',
@@ -36,6 +32,12 @@ export const FRONTEND_OPTIONS = optionTable([
     means: { stage: 'both', trait: 'one-call', names: 'input', needsTree: 'extra-input' },
   },
 ])
+
+/** Whether an option is one of those that every build of clang understands, also for preprocessed source. */
+export function isPortableFrontendOption([name, ...passed]: readonly string[]): boolean {
+  const meaning = name === '-Xclang' && passed.length === 1 && matchOption(FRONTEND_OPTIONS, passed, 0)?.meaning
+  return meaning ? 'stage' in meaning && meaning.needsTree === undefined : false
+}
 
 /** Whether an argument of `-mllvm` only affects code generation. LLVM accepts one or two dashes. */
 export function isHarmlessLlvmOption(arg: string): boolean {

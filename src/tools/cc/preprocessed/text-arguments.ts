@@ -9,6 +9,7 @@ import { unlistedAmong } from '../calls/unlisted-options.ts'
 import { FAMILIES } from '../families/families.ts'
 import { assemblerObjection } from '../option-allowlist/assembler.ts'
 import { forwardedStage } from '../option-allowlist/forwarded.ts'
+import { isPortableFrontendOption } from '../option-allowlist/inner-names.ts'
 import { matchOption, type OptionMatch } from '../option-allowlist/option.ts'
 import { standsForSource } from './preprocess.ts'
 
@@ -129,6 +130,7 @@ function isHarmless(
       return assemblerObjection(value.split(',')) === undefined
     case 'preprocessor-args':
     case 'inner-args': {
+      if (isPortableFrontendOption([name, value])) return true
       const passed = name === '-Wp,' ? value.split(',') : [value]
       return passed.every((arg) => forwardedStage(FAMILIES[family].driver.options, arg) !== undefined)
     }
