@@ -58,8 +58,8 @@ export class PathTable extends Reads {
   #marks = 0
   #changedIn = 0
 
-  constructor({ files, clock }: ReadsComponents, { platform }: { readonly platform: string } = process) {
-    const view = { files: platform === 'win32' ? filesAmongDrives(files) : files, clock }
+  constructor({ files, clock }: ReadsComponents) {
+    const view = { files: files.hasDrives ? filesAmongDrives(files) : files, clock }
     super(view)
     this.#files = view.files
     this.#clock = clock

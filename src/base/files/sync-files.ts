@@ -37,6 +37,8 @@ export function isSameStat(a: FileMark, b: FileMark): boolean {
  * times that. The real implementation is in `system-sync-files.ts`.
  */
 export interface SyncFiles {
+  /** Whether its paths begin with a drive, as on Windows. */
+  readonly hasDrives?: boolean
   /** Follows symlinks. Returns undefined if the path is absent, and `blocked` on errors such as EACCES or ELOOP. */
   stat(path: string): FileStat | 'blocked' | undefined
   /**

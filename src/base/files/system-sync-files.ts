@@ -22,6 +22,7 @@ import type { FileStat, SyncFiles } from './sync-files.ts'
 export function systemSyncFiles(trust = new StatTrust({ clock: systemClock })): SyncFiles {
   const { platform } = process
   return {
+    hasDrives: platform === 'win32',
     stat: (path) => {
       try {
         const stat = platform === 'win32' ? statOnWindows(path) : statOnPosix(path)

@@ -29,6 +29,7 @@ function drives(files: Readonly<Record<string, string>>) {
   const world = { env: new Map<string, string>(), cwd: 'c:\\code', searched: SEARCHED }
   const clock = { now: () => memory.now, wallTime: () => memory.now, sleep: () => Promise.resolve() }
   const disk: SyncFiles = {
+    hasDrives: true,
     lstat: () => undefined,
     stat: (path) => memory.stat(place(path)),
     read: (path, maxBytes) => memory.read(place(path), maxBytes),
@@ -37,7 +38,7 @@ function drives(files: Readonly<Record<string, string>>) {
   const trees = treesOnWindows({
     drives: undefined,
     clock,
-    table: new PathTable({ files: disk, clock }, { platform: 'win32' }),
+    table: new PathTable({ files: disk, clock }),
     processes: {
       ask: async (argv, { cwd }) => {
         assert.ok(!argv.includes('/dev/null') && !cwd.startsWith('/'), 'is asked as Windows has it')
