@@ -62,7 +62,7 @@ suite('the page of a mesh', { skip: existsSync(CHROMIUM) ? false : 'there is no 
     await start('chief', '--slots', '1', '--coordinator-role')
     await start('pi', '--slots', '1')
     await start('attic', '--slots', '1')
-    await start('desk', '--slots', '0')
+    await start('desk', '--slots', '0', '--fixed-load', '1000') // With an idle core, it would compile while its peers are busy.
     browser = await chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] })
     mkdirSync(PICTURES, { recursive: true })
   })
