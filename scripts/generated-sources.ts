@@ -52,6 +52,7 @@ function constants(): string {
     enumeration('agent_frame', frameTypes(messages.TO_LAUNCHER)),
     enumeration('path_check', records.PATH_CHECKS, 'CHECK_'),
     enumeration('path_type', records.PATH_TYPES, 'TYPE_'),
+    enumeration('record_failure', { none: 0, ...records.RECORD_FAILURES }, 'FAILURE_'),
     enumeration('operation', messages.OPERATION_CODES, 'FAILED_'),
   ].join('')
 }

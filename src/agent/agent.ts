@@ -247,6 +247,7 @@ function record(
     ...(planned.noTree && { noTree: planned.noTree }),
     ...(uncached && isCompile && { uncached }),
     ...(ahead && { ahead }),
+    ...(place.at === 'cache' && hello.record && { notRepeated: hello.record.failures[0] ?? ('no-record' as const) }),
     ...(probe && { probe }),
     ...(planned.isLink && { link: true }),
     ...(planned.runsResults && { runsResults: true }),

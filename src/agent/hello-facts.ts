@@ -1,11 +1,14 @@
 import { isSha256 } from '../base/data/digest.ts'
-import { RECORD_ENTRY } from '../base/launcher/record-constants.ts'
+import { RECORD_ENTRY, RECORD_FAILURES, type RecordFailure } from '../base/launcher/record-constants.ts'
 import { isNormalPath } from '../base/paths/normal-path.ts'
 import { isProcessPath } from '../base/paths/process-path.ts'
 import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
 
 /** No time zone is a whole day away from UTC, but TZ allows up to 25 hours. */
 const UTC_OFFSET_MAX_SECONDS = 25 * 3600
+const FAILURE_BY_CODE = new Map(
+  Object.entries(RECORD_FAILURES).map(([name, code]) => [`${code}`, name as RecordFailure]),
+)
 
 /** Takes what a launcher says about itself off the end of its environment. An older launcher says less. */
 export function withFacts(sent: LauncherHello): { readonly hello: LauncherHello; readonly pid: number | undefined } {
@@ -14,7 +17,9 @@ export function withFacts(sent: LauncherHello): { readonly hello: LauncherHello;
   const pid = take('HG_LAUNCHER_PID=')
   const offset = take('HG_UTC_OFFSET=') ?? ''
   const realCwd = take('HG_REAL_CWD=') ?? ''
-  const [name = '', crc] = take(RECORD_ENTRY)?.split(' ') ?? []
+  const [record = '', crc] = take(RECORD_ENTRY)?.split(' ') ?? []
+  const [name = '', ...codes] = record.split(':')
+  const failures = codes.flatMap((code) => FAILURE_BY_CODE.get(code) ?? [])
   const hasOffset = /^-?\d+$/.test(offset) && Math.abs(Number(offset)) <= UTC_OFFSET_MAX_SECONDS
   const hasRealCwd = realCwd === '/' || isNormalPath(realCwd)
   const hello = {
@@ -22,7 +27,7 @@ export function withFacts(sent: LauncherHello): { readonly hello: LauncherHello;
     env,
     ...(hasOffset && { utcOffsetSeconds: Number(offset) }),
     ...(hasRealCwd && { realCwd }),
-    ...(isSha256(name) && { record: { name, crc: crc === undefined ? undefined : Number(crc) } }),
+    ...(isSha256(name) && { record: { name, crc: crc === undefined ? undefined : Number(crc), failures } }),
     // Such a path would lead the node to its own directory.
     ...(isProcessPath(sent.cwd) && (hasRealCwd ? { cwd: realCwd } : { fileView: `${sent.fileView} ${sent.cwd}` })),
   }

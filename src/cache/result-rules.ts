@@ -1,5 +1,5 @@
 import { encode } from 'cborg'
-import { count, fields, list } from '../base/data/shape.ts'
+import { added, count, fields, list } from '../base/data/shape.ts'
 import { SavedState, type SavedStateComponents } from '../base/state/saved-state.ts'
 import type { NodeState } from '../inputs/node-state.ts'
 import { decodeAs } from '../protocols/cbor.ts'
@@ -22,7 +22,7 @@ export function ruleName(key: ActionKey): string {
 const KEY_RULES_MAX = 100_000
 const NO_FINGERPRINT = 0
 
-const isSaved = fields({ epoch: count, rules: list(isKeyRule, KEY_RULES_MAX) })
+const isSaved = fields({ epoch: count, clearedAt: added(count), rules: list(isKeyRule, KEY_RULES_MAX) })
 
 /**
  * Decides which results this node uses, stores and serves. Peers keep offering what it has thrown away, so it remembers:
@@ -34,7 +34,7 @@ const isSaved = fields({ epoch: count, rules: list(isKeyRule, KEY_RULES_MAX) })
 export class ResultRules {
   readonly #clock: SavedStateComponents['clock']
   readonly #saved: SavedState
-  readonly #nodeState: Pick<NodeState, 'add'> | undefined
+  readonly #nodeState: Pick<NodeState, 'add' | 'replace'> | undefined
   /** By key prefix, oldest first. */
   readonly #keys = new Map<number, KeyRule>()
   readonly #listeners = new Set<() => void>()
@@ -43,14 +43,20 @@ export class ResultRules {
   #refusesProducer = false
   #onlyProducer: string | undefined
   #epoch: number
+  /** The epoch at which the cache was last cleared, or 0. */
+  #clearedAt: number
 
-  constructor(components: SavedStateComponents & { readonly nodeState?: Pick<NodeState, 'add'> }) {
+  constructor(components: SavedStateComponents & { readonly nodeState?: Pick<NodeState, 'add' | 'replace'> }) {
     const saved = decodeAs(isSaved, components.file.read())
     this.#clock = components.clock
     this.#epoch = saved?.epoch ?? 0
     this.#nodeState = components.nodeState
+    this.#clearedAt = saved?.clearedAt ?? 0
+    this.#nodeState?.add(EVERY_RESULT, `cleared ${this.#clearedAt}`)
     for (const rule of saved?.rules ?? []) this.#add(rule)
-    this.#saved = new SavedState(components, () => encode({ epoch: this.#epoch, rules: [...this.#keys.values()] }))
+    this.#saved = new SavedState(components, () =>
+      encode({ epoch: this.#epoch, clearedAt: this.#clearedAt, rules: [...this.#keys.values()] }),
+    )
   }
 
   get epoch(): number {
@@ -126,7 +132,8 @@ export class ResultRules {
   /** Refuses all results made so far for these keys, and for those that required one. Never rejects. */
   async clear(keys: readonly string[]): Promise<void> {
     const at = this.advance()
-    this.#nodeState?.add(EVERY_RESULT, `cleared ${at}`)
+    this.#nodeState?.replace(EVERY_RESULT, `cleared ${this.#clearedAt}`, `cleared ${at}`)
+    this.#clearedAt = at
     const required = [...this.#keys.values()].filter(([, fingerprint]) => fingerprint !== NO_FINGERPRINT)
     for (const key of [...required.map(([key]) => key), ...keys.map(prefixOf)].slice(-KEY_RULES_MAX)) {
       this.#set([key, NO_FINGERPRINT, at])
@@ -140,7 +147,8 @@ export class ResultRules {
     const before = this.#producers
     if (before.size === producers.size && [...producers].every(([id, from]) => before.get(id) === from)) return
     this.#producers = producers
-    this.#nodeState?.add(EVERY_RESULT, [...producers].sort().join())
+    const listed = (some: typeof producers) => [...some].sort().join() || undefined
+    this.#nodeState?.replace(EVERY_RESULT, listed(before), listed(producers))
     this.#refusesProducer = [...producers.values()].includes(Number.POSITIVE_INFINITY)
     for (const listener of this.#listeners) listener()
   }
@@ -176,9 +184,9 @@ export class ResultRules {
   }
 
   #add(rule: KeyRule): void {
+    this.#nodeState?.replace(`rule ${rule[0]}`, this.#keys.get(rule[0])?.join(), rule.join())
     this.#keys.delete(rule[0])
     this.#keys.set(rule[0], rule)
-    this.#nodeState?.add(`rule ${rule[0]}`, rule.join())
   }
 
   #set(rule: KeyRule): void {

@@ -57,6 +57,8 @@ export interface Planned extends Plan, Described {
   readonly series?: Series | undefined
   /** Whether running it leaves it unchanged, so that it can then deliver the stored result as a hit. */
   readonly isStateless?: boolean
+  /** Whether all that its streams decide is the format of its messages, by whether stderr is a terminal. */
+  readonly terminalAffectsOnlyMessages?: boolean
   /** Called after a cache miss. */
   readonly onMiss?: () => void
 }

@@ -106,6 +106,8 @@ export class Dependencies {
   readonly observations: Observation[] = []
   /** The results of the `real-path` observations. Each takes a system call for every part of its path. */
   readonly realPaths = new Map<string, string>()
+  /** By a program's name, all the paths at which the call's PATH has it, in order. */
+  readonly programs = new Map<string, readonly string[]>()
   /** The variables whose values count. */
   readonly variables = new Set<string>()
   /** Each pattern by which variables were selected, with the names that matched. */
@@ -122,7 +124,7 @@ export class Dependencies {
   readsTimes = false
   /** The queries for which the environment as a whole was found to have no effect, and the values that this covered. */
   readonly harmlessEnvironment = { queries: [] as string[], variables: new Set<string>() }
-  /** What else the answer depends on, which nobody could check again. */
+  /** What else the answer depends on, which nobody could check again. Another plan would meet it too. */
   obstacle: string | undefined
   readonly #id = ++count
   #versions = 0
@@ -144,6 +146,11 @@ export class Dependencies {
     this.#leave()
     await turn
     this.#resume()
+  }
+
+  /** Ends the notes, because the plan uses an answer whose reads it has not seen. */
+  interrupt(): void {
+    this.#leave('interrupted')
   }
 
   get wasInterrupted(): boolean {

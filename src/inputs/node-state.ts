@@ -1,7 +1,9 @@
 import { hash } from 'node:crypto'
 import { crc32 } from 'node:zlib'
-import { CONFIRMED_ANSWERS, ENVIRONMENT_SLOTS, STATE_SLOTS } from '../base/launcher/record-constants.ts'
+import { oncePerObject } from '../base/collections/memoize.ts'
+import { CONFIRMED_ANSWERS, MARK_SLOTS, STATE_SLOTS } from '../base/launcher/record-constants.ts'
 import { type Dependencies, noting } from './dependencies.ts'
+import { Variables } from './variables.ts'
 
 /**
  * A summary of the node's own state that answers depend on, such as its settings and the results that it has withdrawn.
@@ -9,14 +11,27 @@ import { type Dependencies, noting } from './dependencies.ts'
  * its saved values at each start, so equal state gives equal slots after a restart.
  */
 export class NodeState {
-  /** The slots of the names, and then those that mark harmless environments and confirmed answers. */
-  readonly slots = new Uint32Array(STATE_SLOTS + ENVIRONMENT_SLOTS + 2 * CONFIRMED_ANSWERS)
+  /** The slots of the names, and then those that mark harmless circumstances and confirmed answers. */
+  readonly slots = new Uint32Array(STATE_SLOTS + MARK_SLOTS + 2 * CONFIRMED_ANSWERS)
+  readonly #single = new Map<string, string>()
   #onChange: ((slot: number) => void) | undefined
 
   /** Invalidates every answer that depends on `name`. */
   add(name: string, value: string): void {
+    this.replace(name, undefined, value)
+  }
+
+  /** Replaces a value, so that the slot is the same as after a restart, which adds only the new one. */
+  replace(name: string, before: string | undefined, after: string | undefined): void {
     const slot = slotOf(name)
-    this.#set(slot, (this.slots[slot] ?? 0) + crc32(value, crc32(name)))
+    const checksum = (value: string | undefined) => (value === undefined ? 0 : crc32(value, crc32(name)))
+    this.#set(slot, (this.slots[slot] ?? 0) - checksum(before) + checksum(after))
+  }
+
+  /** Like `replace`, for the few names that have a single value. */
+  assign(name: string, value: string): void {
+    this.replace(name, this.#single.get(name), value)
+    this.#single.set(name, value)
   }
 
   /** Makes the current answer depend on `name`. */
@@ -25,15 +40,18 @@ export class NodeState {
     if (dependencies?.states.has(slot) === false) dependencies.states.set(slot, this.slots[slot] ?? 0)
   }
 
-  /** Marks the environment with this digest as harmless, until another takes its slot. */
-  markEnvironment(digest: Buffer): void {
-    this.#set(STATE_SLOTS + (digest.readUInt32LE(0) % ENVIRONMENT_SLOTS), digest.readUInt32LE(4) | 1)
+  /** Marks an environment or a device as harmless, until another digest takes the slot. */
+  mark(digest: Buffer): void {
+    this.#set(STATE_SLOTS + (digest.readUInt32LE(0) % MARK_SLOTS), digest.readUInt32LE(4) | 1)
   }
 
-  /** Tells the launchers of one build when a driver last gave the answer with this digest. Mirrored in node-state.c. */
-  confirmAnswer(digest: string, build: string, wallTime: number): void {
-    const mark = hash('sha256', digest + build, 'buffer')
-    const slot = STATE_SLOTS + ENVIRONMENT_SLOTS + 2 * (mark.readUInt32LE(0) % CONFIRMED_ANSWERS)
+  /**
+   * Tells when a driver last gave the answer with this digest, to the launchers whose build and path variables are those of
+   * `env`. Mirrored in node-state.c.
+   */
+  confirmAnswer(digest: string, env: ReadonlyMap<string, string>, wallTime: number): void {
+    const mark = hash('sha256', `${digest} ${env.get('HG_BUILD') ?? ''} ${sumOfPathVariables(env)}`, 'buffer')
+    const slot = STATE_SLOTS + MARK_SLOTS + 2 * (mark.readUInt32LE(0) % CONFIRMED_ANSWERS)
     const seconds = Math.floor(wallTime / 1000)
     // The check value covers the time, so a launcher that reads between the two writes finds no confirmation.
     this.#set(slot, mark.readUInt32LE(4) ^ seconds)
@@ -51,6 +69,17 @@ export class NodeState {
     this.#onChange?.(slot)
   }
 }
+
+/** Whether a variable may lead a driver to other files. A confirmation covers these, so an answer's digest need not. */
+export function isPathVariable(entry: string): boolean {
+  return /^(?:PATH=|(?!(?:PWD|OLDPWD|_)=|HG_)[^=]+=\/)/.test(entry)
+}
+
+const sumOfPathVariables = oncePerObject((env: ReadonlyMap<string, string>) =>
+  Array.from(Variables.unnoted(env), ([name, value]) => `${name}=${value}`)
+    .filter(isPathVariable)
+    .reduce((sum, entry) => (sum + crc32(entry)) >>> 0, 0),
+)
 
 function slotOf(name: string): number {
   return crc32(name) % STATE_SLOTS

@@ -54,10 +54,7 @@ static const char *default_state_directory(void) {
 #endif
 }
 
-/*
- * Identifies our mount namespace and root directory, which decide what paths resolve to. Mirrors src/base/files/file-view.ts.
- */
-static char *file_view(void) {
+char *file_view(void) {
 #ifdef __linux__
   char mounts[64];
   struct stat root = {0};
@@ -209,31 +206,35 @@ static char *real_folder_entry(void) {
   return entry;
 }
 
+int stream_flags(int wanted) {
+  int flags = 0;
+  if ((wanted & STDERR_IS_TERMINAL) && isatty(STDERR_FILENO)) flags |= STDERR_IS_TERMINAL;
+  if ((wanted & STDOUT_IS_TERMINAL) && isatty(STDOUT_FILENO)) flags |= STDOUT_IS_TERMINAL;
+  if ((wanted & STREAMS_ARE_SEPARATE) && are_streams_separate()) flags |= STREAMS_ARE_SEPARATE;
+  if ((wanted & JOBSERVER_IS_CLOSED) && is_jobserver_closed()) flags |= JOBSERVER_IS_CLOSED;
+  return flags;
+}
+
 /* Adds the fields of a hello that precede the environment. */
-static bool put_call(struct bytes *frame, const struct call *call) {
+static bool put_call(struct bytes *frame, const struct call *call, int streams, const char *view) {
   char *cwd = working_folder();
   if (cwd == NULL) return false; /* The directory was removed; the compiler will report that. */
-  char *view = file_view();
   mode_t mask = umask(022);
   umask(mask);
   put_u32(frame, LAUNCHER_PROTOCOL_VERSION);
-  int flags = (isatty(STDERR_FILENO) ? STDERR_IS_TERMINAL : 0) | (call->announces_place ? ANNOUNCES_PLACE : 0);
-  if (isatty(STDOUT_FILENO)) flags |= STDOUT_IS_TERMINAL;
-  if (are_streams_separate()) flags |= STREAMS_ARE_SEPARATE;
-  put_u8(frame, (uint8_t)(flags | (is_jobserver_closed() ? JOBSERVER_IS_CLOSED : 0)));
+  put_u8(frame, (uint8_t)(streams | (call->announces_place ? ANNOUNCES_PLACE : 0)));
   put_u32(frame, mask);
   put_string(frame, view);
   put_string(frame, cwd);
   put_string(frame, call->tool);
   put_string(frame, call->compiler);
   put_list(frame, call->args);
-  free(view);
   free(cwd);
   return true;
 }
 
 bool describe_call(struct bytes *description, const struct call *call) {
-  if (!put_call(description, call)) return false;
+  if (!put_call(description, call, 0, "")) return false;
   char *facts[] = {real_folder_entry(), call->is_relative ? call->called_path : NULL};
   for (size_t at = 0; at < sizeof facts / sizeof *facts; at++) put_string(description, facts[at] == NULL ? "" : facts[at]);
   return true;
@@ -244,7 +245,7 @@ static char *record_entry;
 void name_record_in_hello(char *entry) { record_entry = entry; }
 
 static bool send_call(struct bytes *frame, const struct call *call, char *real_folder, char *utc_offset) {
-  if (!put_call(frame, call)) return false;
+  if (!put_call(frame, call, stream_flags(~0), file_view())) return false;
   char *facts[] = {terminal_width(), record_entry, real_folder, utc_offset, text("HG_LAUNCHER_PID=%ld", (long)getpid())};
   char *added[sizeof facts / sizeof *facts + 1] = {NULL};
   for (size_t at = 0, count = 0; at < sizeof facts / sizeof *facts; at++)

@@ -35,7 +35,13 @@ uid_t user_id(void);
 /* The width of the terminal on stderr as an environment entry. NULL without a terminal. */
 char *terminal_width(void);
 
-/* Adds all that a hello says about a call, except for its variables, that width, its process and the time zone. */
+/* Identifies our mount namespace and root directory. Mirrors src/base/files/file-view.ts. */
+char *file_view(void);
+
+/* Those of the `wanted` flags of a hello that are true of our output streams and of make's jobserver. */
+int stream_flags(int wanted);
+
+/* Adds what names a call's record: its command line, directory and umask. */
 bool describe_call(struct bytes *description, const struct call *call);
 
 /* Sets the entry by which the hello names the call's record. */

@@ -67,7 +67,12 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
     stops.add(() => stopping.abort())
     try {
       stops.add(
-        publishState(nodeState, { socketFolder, stateDirectory, checksRecords: settings.launcherHits === 'check' }),
+        publishState(nodeState, {
+          socketFolder,
+          stateDirectory,
+          fileView: parts.fileView,
+          checksRecords: settings.launcherHits === 'check',
+        }),
       )
     } catch (error) {
       log.warn('all cache hits go through the node', { why: messageOf(error) })
@@ -102,7 +107,7 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
 export function noteSettings({ settings, version, nodeState }: NodeBasics): void {
   const { safeOptions, cacheSize, compatible, sharedDebugInfo } = settings
   const installed = ifThere(() => statSync(process.argv[1] ?? '').mtimeMs)
-  nodeState.add(
+  nodeState.assign(
     SETTINGS_STATE,
     JSON.stringify([version, installed, safeOptions, cacheSize, compatible, sharedDebugInfo]),
   )

@@ -8,21 +8,27 @@ import { u8, u32 } from '../protocols/launcher-fields.ts'
 export interface PublishedStateInit {
   readonly socketFolder: string
   readonly stateDirectory: string
+  readonly fileView: string
   /** Whether launchers are to have each record confirmed before they use it. */
   readonly checksRecords: boolean
 }
 
 /**
  * Lets launchers use call records, until the returned function is called. The file has a head with the format, the node's
- * process ID, a flag and the state directory, and then the slots of the node's state. A change is in the file before it
- * returns. If that fails, the file is removed, so that all calls come to the node.
+ * process ID, a flag, the state directory and the node's file view, and then the slots of its state. A change is in the file
+ * before it returns. If that fails, the file is removed, so that all calls come to the node.
  */
 export function publishState(
   state: NodeState,
-  { socketFolder, stateDirectory, checksRecords }: PublishedStateInit,
+  { socketFolder, stateDirectory, fileView, checksRecords }: PublishedStateInit,
 ): () => void {
   const path = join(socketFolder, STATE_NAME)
-  const head = [u32(RECORD_FORMAT), u32(process.pid), u8(Number(checksRecords)), Buffer.from(stateDirectory)]
+  const head = [
+    u32(RECORD_FORMAT),
+    u32(process.pid),
+    u8(Number(checksRecords)),
+    Buffer.from(`${stateDirectory}\0${fileView}`),
+  ]
   const slots = new Uint8Array(state.slots.buffer)
   closeSync(openSync(join(stateDirectory, DIGESTS_NAME), 'a', 0o600))
   const file = openSync(`${path}.new`, 'w', 0o600)

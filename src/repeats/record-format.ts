@@ -7,8 +7,9 @@ import { u32 } from '../protocols/launcher-fields.ts'
 // A call record is named by a digest of the call, which the launcher computes. It holds up to four versions, the latest first.
 // Each has the lengths of its body and its details, a CRC-32 of the record's name and the body, and then those two.
 //
-// The body is for the launcher. It has four blocks: slots of the node's state with their values, variables, paths, and commands
-// as the agent would send them. A summary follows, which the launcher passes on in its report. Only the node reads the details.
+// The body is for the launcher. It has four blocks: slots of the node's state with their values, streams and variables, paths,
+// and commands as the agent would send them. A summary follows, which the launcher passes on in its report.
+// Only the node reads the details.
 
 export interface RecordVersion {
   readonly crc: number

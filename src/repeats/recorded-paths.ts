@@ -19,6 +19,8 @@ import type { RecordWriter } from './record-writer.ts'
 //   replaceable  path
 //   noName       path of a directory, a shell pattern for names that it lacks, and one for exceptions
 //   firstInPath  path of a program, whose name no earlier directory of the launcher's PATH has
+//   allInPath    name of a program, and all the paths at which the launcher's PATH has it
+//   installation a digest; the files that follow may be on any device that the node has marked for it
 //   answer       the digest of a driver's answer, in place of the unknown paths that the driver has probed
 
 /** `unsettled`: a later attempt may succeed. */
@@ -48,9 +50,15 @@ export function pathsObstacle(dependencies: Dependencies, began: number): PathsO
 }
 
 /** Writes the checks for paths without an obstacle. Returns the files that `recordedFiles` will find. */
-export function writePaths(writer: RecordWriter, dependencies: Dependencies): readonly NotedFile[] {
+export function writePaths(
+  writer: RecordWriter,
+  dependencies: Dependencies,
+  installation?: string,
+): readonly NotedFile[] {
   const { files, absences, folders, observations, readsTimes } = dependencies
   for (const digest of dependencies.answers) writer.u8(PATH_CHECKS.answer).text(digest)
+  if (installation !== undefined) writer.u8(PATH_CHECKS.installation).text(installation)
+  for (const [name, paths] of dependencies.programs) writer.u8(PATH_CHECKS.allInPath).text(name).texts(paths)
   const written = new Set<string>()
   for (const each of observations)
     if (written.size < written.add(`${each.kind}${each.path}${resultOf(each)}`).size) writeObservation(writer, each)
@@ -166,6 +174,7 @@ export function recordedFiles(checks: Buffer): readonly RecordedFile[] {
   while (at < checks.length) {
     const check = checks.readUInt8(skip(1))
     const name = text()
+    if (check === PATH_CHECKS.allInPath) skip(checks.readUInt32LE(skip(4)))
     if (check === PATH_CHECKS.type) skip(1)
     if (check === PATH_CHECKS.realPath || check === PATH_CHECKS.noName) text()
     if (check === PATH_CHECKS.noName) text()

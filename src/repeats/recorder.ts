@@ -7,6 +7,7 @@ import { asBuffer } from '../base/data/bytes.ts'
 import type { Sha256Hex } from '../base/data/digest.ts'
 import { messageOf } from '../base/errors.ts'
 import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../base/files/settled.ts'
+import type { RecordFailure } from '../base/launcher/record-constants.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import type { ActionKey } from '../cache/digest.ts'
 import type { QuietTimes } from '../cache/store/quiet-times.ts'
@@ -16,7 +17,7 @@ import type { NodeState } from '../inputs/node-state.ts'
 import { CallEnvironments } from './call-environments.ts'
 import { missName, type NotedPlan, planAgain } from './local-answer.ts'
 import { RecordWriter } from './record-writer.ts'
-import { type RecordOutcome, type WriteRecordComponents, writeRecord } from './write-record.ts'
+import { type RecordOutcome, SETTINGS_STATE, type WriteRecordComponents, writeRecord } from './write-record.ts'
 
 export type RecorderComponents = Omit<WriteRecordComponents, 'writer' | 'environments'> & {
   readonly nodeState: Pick<NodeState, 'add'>
@@ -38,6 +39,8 @@ const PLANS_MAX = 256
 const STOP_MAX_MS = 3_000
 /** Nothing waits for a record: until it is written, its call goes through the node. */
 const RECORD_DELAY_MS = 800
+/** After these failures, a record is written at once, because the build's other launchers need the marks that it sets. */
+const LACKS_MARK: ReadonlySet<RecordFailure> = new Set(['environment', 'device'])
 
 /**
  * Leaves a record of each call whose result is in the local store. Most are written soon after their calls end. The others
@@ -61,15 +64,18 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
   }
 
   served(served: ServedCall): void {
-    const { call, planned, finished } = served
+    const { call, planned, finished, dependencies } = served
     const { cache, recache, verify, peer } = call.options
-    const name = call.hello.record?.name
+    const { name, failures = [] } = call.hello.record ?? {}
     if (name === undefined || !cache || recache || verify || peer || hasOtherView(this.#components, call)) return
     // A configure test has new inputs for the same command line each time.
-    if (planned.kind !== 'action' || planned.isProbe || planned.noTree) return
-    if (planned.action.identity?.description.preprocessed !== undefined) return // Each new plan would preprocess again.
+    if (planned.kind !== 'action' || planned.isProbe) return
     if (finished.lookup === undefined || finished.exitCode || finished.uncached) return
-    if (!finished.lookup.found) this.#outdate(name, finished.lookup.key)
+    // A version with other files has another key.
+    if (!finished.lookup.found && failures.some((failure) => failure !== 'files'))
+      this.#outdate(name, finished.lookup.key)
+    if (dependencies?.obstacle !== undefined) return
+    this.#components.nodeState.note(SETTINGS_STATE, dependencies) // They may change before the record is written.
     void this.#tasks.track(this.#recordSoon(name, finished.lookup.key, served))
   }
 
@@ -98,13 +104,13 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     if (await finished.stored) return
     const isReusable = finished.lookup?.found === true || (own.planned.kind === 'action' && own.planned.isStateless)
     const plan = isReusable && dependencies?.wasInterrupted === false ? { ...own, dependencies } : undefined
-    if (plan?.dependencies.obstacle !== undefined) return // Neither waiting nor another plan would remove it.
     const waiting = { hello: own.call.hello, plan, settledAt }
-    if (plan === undefined) return this.#postpone(name, waiting)
     const { cache, records } = this.#components
     const isLocalHit = finished.place.at === 'cache' && finished.place.name === 'local'
+    const renewsOthers = isLocalHit && waiting.hello.record?.failures.some((failure) => LACKS_MARK.has(failure))
+    if (plan === undefined && !renewsOthers) return this.#postpone(name, waiting)
     if (finished.place.at === 'cache' && !isLocalHit) await cache.stored()
-    await this.#batcher.join()
+    if (!renewsOthers) await this.#batcher.join()
     // One at a time, because each takes notes of its own.
     this.#latest = this.#latest.then(nextTurn).then(async () => {
       if (!isLocalHit && !records.resultFiles(key).exists) this.#postpone(name, waiting)

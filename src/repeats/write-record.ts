@@ -13,7 +13,9 @@ import { recordCommands } from './record-commands.ts'
 import { encodeDetails } from './record-details.ts'
 import { newVersion, versionsIn, withVersion } from './record-format.ts'
 import type { RecordWriter } from './record-writer.ts'
+import { recordedDevices } from './recorded-devices.ts'
 import { pathsObstacle, writePaths } from './recorded-paths.ts'
+import { recordedStreams } from './recorded-streams.ts'
 
 export type WriteRecordComponents = LocalAnswerComponents & {
   readonly records: Pick<CallRecords, 'read' | 'replace'>
@@ -21,7 +23,7 @@ export type WriteRecordComponents = LocalAnswerComponents & {
   readonly writer: RecordWriter
   readonly environments: Pick<CallEnvironments, 'of'>
   readonly blobs: Pick<BlobStore, 'checkable' | 'write'>
-  readonly nodeState: Pick<NodeState, 'markEnvironment'>
+  readonly nodeState: Pick<NodeState, 'mark'>
 }
 
 /** `incomplete` and `miss`: another plan may succeed. `unsettled`: so may one that waits for files to settle. */
@@ -40,6 +42,7 @@ export async function writeRecord(
 ): Promise<RecordOutcome> {
   const { privacy, records, nodeState } = components
   const { call, planned, dependencies } = plan
+  if (dependencies.obstacle !== undefined) return { obstacle: dependencies.obstacle }
   if (dependencies.wasInterrupted) return 'incomplete'
   const identity = planned.kind === 'action' ? planned.action.identity : undefined
   if (planned.kind !== 'action' || identity === undefined) return { obstacle: 'it has no key' }
@@ -71,20 +74,22 @@ export async function writeRecord(
   }
   nodeState.note(SETTINGS_STATE, dependencies)
   if (dependencies.endsWithNode) nodeState.note(START_STATE, dependencies)
+  const streams = recordedStreams({ ...plan, planned }, answer)
+  const devices = recordedDevices(identity.description.toolchain, dependencies)
   const { writer } = components
   writer.clear()
   let digested: ReturnType<typeof writePaths> = []
   writer
     .block(() => [...dependencies.states].map(([slot, value]) => writer.u32(slot).u32(value)))
-    .block(() => writer.bytes(variables.bytes))
-    .block(() => (digested = writePaths(writer, dependencies)))
+    .block(() => writer.bytes(streams).bytes(variables.bytes))
+    .block(() => (digested = writePaths(writer, dependencies, devices?.installation)))
     .block(() => commands.frames.map((frame) => writer.bytes(frame)))
     .text(JSON.stringify(summary))
-  const versionId = hash('sha256', Buffer.concat([Buffer.from(identity.key), variables.values]), 'buffer')
+  const versionId = hash('sha256', Buffer.concat([Buffer.from(identity.key), streams, variables.values]), 'buffer')
   const details = encodeDetails(answer.digest, identity.description, digested)
   const version = newVersion(name, writer.written, versionId, details)
   if (version === undefined) return { obstacle: 'its size' }
-  for (const mark of variables.marks) nodeState.markEnvironment(mark)
+  for (const mark of [...variables.marks, ...(devices?.marks ?? [])]) nodeState.mark(mark)
   await records.replace(name, withVersion(versionsIn(name, records.read(name)), version))
   return 'written'
 }

@@ -77,6 +77,8 @@ export const isStats = fields({
   cached: number,
   /** The part of `cached` that launchers have served by themselves. Absent if there were none. */
   repeated: added(number),
+  /** The hits that went through the node instead, by their reason. Absent if there were none. */
+  notRepeated: added(counts),
   /** Calls that only link, and those of them that are among `cached`. Absent if there were none. */
   links: added(number),
   linksCached: added(number),
@@ -160,6 +162,7 @@ export function stats(
     remote,
     cached,
     ...(more.repeated && { repeated: more.repeated }),
+    ...(more.notRepeated && { notRepeated: Object.fromEntries(more.notRepeated) }),
     ...(links > 0 && { links, linksCached }),
     byMiss: Object.fromEntries(byMiss),
     byCache: Object.fromEntries(byCache),

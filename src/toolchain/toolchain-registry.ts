@@ -144,7 +144,7 @@ export class ToolchainRegistry {
     if (call !== undefined && this.#assemblers.learn(path, call.cwd, call.env)) this.#forgetBeside(path)
     const entry = this.#entries.get(path)
     if (entry !== undefined && (await this.#isCurrent(entry))) return entry.toolchain
-    noting()?.addObstacle('the compiler was identified') // Perhaps by another call, which has read its files.
+    noting()?.interrupt() // Another call may have begun the identification, and read the compiler's files.
     return this.#identify(path).soon
   }
 

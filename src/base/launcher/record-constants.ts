@@ -9,7 +9,10 @@ export const RECORD_MAX_BYTES = 16 * 1024 * 1024
 /** The node hashes several times as fast as a launcher, so it gets the calls with more new input than this. */
 export const RECORD_HASHED_MAX_BYTES = 64 * 1024 * 1024
 
-/** In a hello, it precedes the name of the call's record and, if that is to be checked, the version's checksum. */
+/**
+ * In a hello, it precedes the name of the call's record. Then follows either a space and the checksum of a version that is to
+ * be checked, or a colon and one of `RECORD_FAILURES` for each version that did not hold.
+ */
 export const RECORD_ENTRY = 'HG_CALL_RECORD='
 
 /** The file beside the agent's socket in which the node publishes its state. */
@@ -18,7 +21,7 @@ export const STATE_NAME = 'agent.state'
 export const STATE_HEAD_BYTES = 8192
 /** A change also affects whatever shares its slot: after 3,000 changes, that is 4 % of the records. */
 export const STATE_SLOTS = 65_536
-export const ENVIRONMENT_SLOTS = 4_096
+export const MARK_SLOTS = 4_096
 /** Each takes two slots: a check value, and the time of the answer. */
 export const CONFIRMED_ANSWERS = 4_096
 
@@ -44,5 +47,22 @@ export const PATH_CHECKS = {
   noName: 6,
   answer: 7,
   firstInPath: 8,
+  allInPath: 9,
+  installation: 10,
 } as const
 export const PATH_TYPES = { absent: 0, file: 1, folder: 2, other: 3, blocked: 4 } as const
+
+/** Why a launcher did not use a version of a record. */
+export const RECORD_FAILURES = {
+  container: 1,
+  'node-state': 2,
+  streams: 3,
+  variables: 4,
+  environment: 5,
+  'driver-answer': 6,
+  programs: 7,
+  device: 8,
+  files: 9,
+  outputs: 10,
+} as const
+export type RecordFailure = keyof typeof RECORD_FAILURES

@@ -1,3 +1,4 @@
+import type { RecordFailure } from '../../base/launcher/record-constants.ts'
 import { firstDayOf } from '../../status/history/day-counts.ts'
 import { isStats, type Stats } from '../../status/job-listing.ts'
 import { briefMiss, briefReason, splitByCause } from '../../status/reasons.ts'
@@ -35,7 +36,7 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
   const { calls, compiles, remote, cached, links = 0, linksCached = 0, byMiss, byCache, byPeer, byReason } = stats
   const { compiles: early = 0, used = 0, vainMs = 0 } = stats.ahead ?? {}
   const { started = 0, grouped = 0, used: guessed = 0, unusedMs = 0 } = stats.lookAhead ?? {}
-  const { savedCpuMs: { cache = 0, peer = 0 } = {}, byClient = {}, cpuMsByClient = {} } = stats
+  const { savedCpuMs: { cache = 0, peer = 0 } = {}, byClient = {}, cpuMsByClient = {}, notRepeated = {} } = stats
   const sum = (counts: Readonly<Record<string, number>>) => Object.values(counts).reduce((all, count) => all + count, 0)
   const work = (count: number, cpuMs = 0) => `${count} (${elapsed(cpuMs)} of CPU time)`
   const missed = sum(byMiss)
@@ -51,6 +52,8 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
     ...(links === 0 ? [] : [total('links', links), ['  cached', String(linksCached)]]),
     total('from the cache', withShare(cached, cached + missed)),
     ...parts(byCache, (name) => (name === 'local' ? 'of this machine' : `of ${name}`)),
+    ...(sum(notRepeated) === 0 ? [] : [total('hits through the node', sum(notRepeated))]),
+    ...parts(notRepeated, (code) => NOT_REPEATED[code] ?? code),
     total('not in the cache', missed),
     ...parts(byMiss, briefMiss),
     total('on other machines', remote),
@@ -71,6 +74,21 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
     ...sortedByCount(byClient).map(([name, count]) => [`  ${name}`, work(count, cpuMsByClient[name])]),
   ])
 }
+
+/** Why a launcher did not serve a hit by itself. */
+const NOT_REPEATED: Readonly<Record<string, string>> = {
+  'no-record': 'no record of the call',
+  container: 'called from a container',
+  'node-state': 'settings or cache changed',
+  streams: 'other terminal or jobserver',
+  variables: 'a relevant variable changed',
+  environment: 'new environment',
+  'driver-answer': 'compiler queried again',
+  programs: 'other programs in PATH',
+  device: 'new device number',
+  files: 'files changed',
+  outputs: 'outputs not replaceable',
+} satisfies Record<RecordFailure | 'no-record', string>
 
 /** What became of compiles that no build had asked for. */
 function usageRows(used: number, wastedMs: number): readonly (readonly TableCell[])[] {

@@ -1,5 +1,6 @@
 import { type CountedCause, countedCause, type LocalReason } from '../../action/local-reason.ts'
 import { printable } from '../../base/data/printable.ts'
+import type { RecordFailure } from '../../base/launcher/record-constants.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import type { MissReason, SharingAdvice } from '../../cache/miss-reason.ts'
@@ -129,6 +130,8 @@ export interface JobRecord {
   readonly ahead?: boolean
   /** Whether it is a hit that its launcher has served from a record. */
   readonly repeated?: boolean
+  /** Why this hit went through the node, if its launcher can use records. */
+  readonly notRepeated?: RecordFailure | 'no-record'
   /** Undefined if the launcher became the compiler. */
   readonly exitCode?: number | undefined
   readonly phases: JobPhases
@@ -161,6 +164,8 @@ export interface JobTotals {
   runsResults?: boolean
   /** The part of `cached` that launchers have served by themselves. */
   repeated?: number
+  /** The hits that went through the node, by their reason. */
+  notRepeated?: Map<string, number>
   /** The part of `cached` that was made ahead. */
   ahead: number
   /** The part of `remote` and `cached` that compatible compilers made. */
@@ -323,7 +328,20 @@ function newTotals(): JobTotals {
 
 function count(
   totals: JobTotals,
-  { place, miss, compile, probe, link, serialLto, needsOptIn, runsResults, ahead, repeated, phases }: JobRecord,
+  {
+    place,
+    miss,
+    compile,
+    probe,
+    link,
+    serialLto,
+    needsOptIn,
+    runsResults,
+    ahead,
+    repeated,
+    phases,
+    ...more
+  }: JobRecord,
 ): void {
   totals.calls += 1
   totals.waitedMs[place.at] += phases.callMs ?? phases.totalMs
@@ -347,6 +365,10 @@ function count(
     if (link) totals.linksCached += 1
     if (ahead) totals.ahead += 1
     if (repeated) totals.repeated = (totals.repeated ?? 0) + 1
+    if (more.notRepeated) {
+      totals.notRepeated ??= new Map()
+      increment(totals.notRepeated, more.notRepeated)
+    }
     increment(totals.byCache, nameIn(totals.byCache, place.name))
   } else {
     if (serialLto) totals.serialLtoMs = Math.max(totals.serialLtoMs ?? 0, phases.localMs ?? 0)

@@ -1,6 +1,7 @@
 import type { Content } from '../../base/data/content.ts'
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import type { PathState } from '../../base/files/path-states.ts'
+import type { RecordFailure } from '../../base/launcher/record-constants.ts'
 import type { CheckableFile } from '../../cache/store/blob-store.ts'
 import type { FromLauncher, StreamUse } from '../../protocols/launcher-messages.ts'
 import type { Suspension } from './suspension.ts'
@@ -10,8 +11,16 @@ export type LauncherHello = Extract<FromLauncher, { type: 'hello' }> & {
   readonly realCwd?: string | undefined
   /** How far the launcher's local time is ahead of UTC. Undefined if it does not know, and for launchers up to 0.6.0. */
   readonly utcOffsetSeconds?: number | undefined
-  /** Set if the launcher can repeat hits. With `crc`, it only wants to know whether that version of the record is right. */
-  readonly record?: { readonly name: Sha256Hex; readonly crc: number | undefined } | undefined
+  /** Set if the launcher can repeat hits. */
+  readonly record?: NamedRecord | undefined
+}
+
+interface NamedRecord {
+  readonly name: Sha256Hex
+  /** Set if the launcher only wants to know whether this version is right. */
+  readonly crc: number | undefined
+  /** Why the launcher did not use each version, the latest first. */
+  readonly failures: readonly RecordFailure[]
 }
 
 export interface ChildRequest {

@@ -30,6 +30,8 @@ struct record {
   uint32_t crc;
   struct fields states, variables, paths, commands;
   const char *summary;
+  /* Why the versions so far were not used, as the hello lists it. */
+  const char *failures;
 };
 
 static bool name_record(const struct call *call, struct record *record) {
@@ -65,12 +67,17 @@ static bool read_version(int fd, off_t *offset, struct record *record) {
   return well_formed(&fields) && crc32_of(of_name, body.at, length) == record->crc;
 }
 
-static bool holds(const struct record *record) {
+static enum record_failure compare(const struct record *record) {
   for (struct fields states = record->states; states.at < states.end;) {
     uint32_t slot = take_u32(&states), value = take_u32(&states);
-    if (states.bad || !slot_holds(slot, value)) return false;
+    if (states.bad || !slot_holds(slot, value)) return FAILURE_NODE_STATE;
   }
-  return variables_are_as_recorded(record->variables) && paths_are_as_recorded(record->paths);
+  enum record_failure failure = compare_variables(record->variables);
+  return failure != FAILURE_NONE ? failure : compare_paths(record->paths);
+}
+
+static void note_failure(struct record *record, enum record_failure failure) {
+  record->failures = text("%s:%d", record->failures, (int)failure);
 }
 
 static bool find_version(struct record *record) {
@@ -78,8 +85,11 @@ static bool find_version(struct record *record) {
   if (fd < 0) return false;
   bool is_found = false;
   off_t offset = 0;
-  for (int read = 0; !is_found && read < RECORD_VERSIONS_MAX && read_version(fd, &offset, record); read++)
-    is_found = holds(record);
+  for (int read = 0; !is_found && read < RECORD_VERSIONS_MAX && read_version(fd, &offset, record); read++) {
+    enum record_failure failure = compare(record);
+    is_found = failure == FAILURE_NONE;
+    if (!is_found) note_failure(record, failure);
+  }
   close(fd);
   return is_found;
 }
@@ -94,7 +104,8 @@ static bool is_confirmed(const struct call *call, const struct record *record) {
   const char *difference = differs ? take_string(&fields) : NULL;
   disconnect_agent();
   discard_received();
-  if (differs && holds(record)) fatal(EXIT_NO_FALLBACK, NULL, "the node does not confirm a call record: %s", difference);
+  if (differs && compare(record) == FAILURE_NONE)
+    fatal(EXIT_NO_FALLBACK, NULL, "the node does not confirm a call record: %s", difference);
   return !differs;
 }
 
@@ -124,13 +135,16 @@ static void repeat(const struct record *record, double began_ms) {
 }
 
 void repeat_call(const struct call *call) {
-  static struct record record;
+  static struct record record = {.failures = ""};
   double began_ms = wall_time_ms();
   if (call->is_followed || !find_agent(open_node_state) || !name_record(call, &record)) return;
-  if (find_version(&record)) {
+  if (!node_sees_our_files()) {
+    note_failure(&record, FAILURE_CONTAINER);
+  } else if (find_version(&record)) {
     install_signal_handlers(clean_up);
     if (!node_checks_records() || is_confirmed(call, &record)) repeat(&record, began_ms);
     restore_signals();
+    note_failure(&record, FAILURE_OUTPUTS);
   }
-  name_record_in_hello(text(RECORD_ENTRY "%s", record.name));
+  name_record_in_hello(text(RECORD_ENTRY "%s%s", record.name, record.failures));
 }

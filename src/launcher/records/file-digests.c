@@ -36,13 +36,12 @@ struct stamp stamp_of(const struct stat *file) {
                         in_ms(file->CTIME)};
 }
 
-/*
- * Whether every change after `now_ms` will give the file another stamp. Mirrors src/base/files/settled.ts, and `isTimeOfKernel`
- * in file-systems.ts: a round time may come from an image.
- */
+bool has_time_of_kernel(const struct stat *file) { return file->CTIME.tv_nsec % 10000000 != 0; }
+
+/* Whether every change after `now_ms` will give the file another stamp. Mirrors src/base/files/settled.ts. */
 static bool has_settled(const struct stat *file, double now_ms) {
   struct stamp stamp = stamp_of(file);
-  if (file->CTIME.tv_nsec % 10000000 == 0) return false;
+  if (!has_time_of_kernel(file)) return false;
   if (file->st_size >= LARGE_FILE_BYTES) return stamp.ctime_ms < now_ms - FINE_GRANULE_MS;
   return stamp.ctime_ms < now_ms - TIMESTAMP_GRANULE_MS;
 }

@@ -15,6 +15,9 @@ struct stamp {
 
 struct stamp stamp_of(const struct stat *file);
 
+/* A round time may come from an image. Mirrors `isTimeOfKernel` in src/base/files/file-systems.ts. */
+bool has_time_of_kernel(const struct stat *file);
+
 /* Whether the regular file that has just shown `stamp` has this SHA-256. False also if reading it would take too long. */
 bool has_digest(int folder, const char *name, const struct stamp *stamp, const unsigned char *digest);
 

@@ -10,6 +10,7 @@
 
 #include "../agent-socket.h"
 #include "../constants.h"
+#include "../crc32.h"
 #include "../descriptors.h"
 #include "../monotonic.h"
 #include "../text.h"
@@ -18,7 +19,7 @@
 
 static int state = -1;
 static bool checks;
-static const char *state_directory;
+static const char *state_directory, *node_view;
 
 bool open_node_state(const char *folder) {
   static unsigned char head[STATE_HEAD_BYTES];
@@ -31,6 +32,7 @@ bool open_node_state(const char *folder) {
     uint32_t format = take_u32(&fields), pid = take_u32(&fields);
     checks = take_u8(&fields);
     state_directory = take_text(&fields);
+    node_view = take_text(&fields);
     if (!fields.bad && format == RECORD_FORMAT && pid > 0 && pid <= INT_MAX && kill((pid_t)pid, 0) == 0) return true;
   }
   close(state);
@@ -38,6 +40,8 @@ bool open_node_state(const char *folder) {
 }
 
 bool node_checks_records(void) { return checks; }
+
+bool node_sees_our_files(void) { return strcmp(node_view, file_view()) == 0; }
 
 char *in_state_directory(const char *name) { return text("%s/%s", state_directory, name); }
 
@@ -54,16 +58,40 @@ bool slot_holds(uint32_t slot, uint32_t value) {
   return read_slot(slot, &found) && found == value;
 }
 
+bool is_marked(const unsigned char *digest) {
+  struct fields mark = {digest, digest + DIGEST_BYTES, false};
+  uint32_t slot = STATE_SLOTS + take_u32(&mark) % MARK_SLOTS;
+  return slot_holds(slot, take_u32(&mark) | 1);
+}
+
+static bool starts_with(const char *entry, const char *prefix) { return strncmp(entry, prefix, strlen(prefix)) == 0; }
+
+/* Mirrors `isPathVariable` in src/inputs/node-state.ts. */
+static bool is_path_variable(const char *entry) {
+  const char *value = strchr(entry, '=');
+  if (starts_with(entry, "PATH=")) return true;
+  if (value == NULL || value == entry || value[1] != '/') return false;
+  return !starts_with(entry, "PWD=") && !starts_with(entry, "OLDPWD=") && !starts_with(entry, "_=") && !starts_with(entry, "HG_");
+}
+
+static uint32_t sum_of_path_variables(void) {
+  uint32_t sum = 0;
+  for (char **entry = environ; *entry != NULL; entry++)
+    if (is_path_variable(*entry)) sum += crc32_of(0, (const unsigned char *)*entry, strlen(*entry));
+  return sum;
+}
+
 bool is_answer_confirmed(const char *digest) {
   const char *build = getenv("HG_BUILD");
   if (build == NULL) build = "";
   unsigned char bytes[DIGEST_BYTES];
   struct sha256 hash = begin_sha256();
-  add_to_sha256(&hash, digest, strlen(digest));
-  add_to_sha256(&hash, build, strlen(build));
+  char *confirmed = text("%s %s %u", digest, build, (unsigned)sum_of_path_variables());
+  add_to_sha256(&hash, confirmed, strlen(confirmed));
+  free(confirmed);
   end_sha256(&hash, bytes);
   struct fields mark = {bytes, bytes + sizeof bytes, false};
-  uint32_t slot = STATE_SLOTS + ENVIRONMENT_SLOTS + 2 * (take_u32(&mark) % CONFIRMED_ANSWERS), seconds;
+  uint32_t slot = STATE_SLOTS + MARK_SLOTS + 2 * (take_u32(&mark) % CONFIRMED_ANSWERS), seconds;
   if (!read_slot(slot + 1, &seconds) || !slot_holds(slot, take_u32(&mark) ^ seconds)) return false;
   double age_ms = wall_time_ms() - 1000.0 * seconds;
   return age_ms >= 0 && age_ms < (*build == '\0' ? ANSWER_OUTSIDE_BUILD_MS : ANSWER_IN_BUILD_MS);

@@ -10,11 +10,17 @@ bool open_node_state(const char *folder);
 /* Whether the node wants to plan each call before a launcher repeats it. */
 bool node_checks_records(void);
 
+/* False in a container, where we may see a privacy marker that the node does not. */
+bool node_sees_our_files(void);
+
 char *in_state_directory(const char *name);
 
 bool slot_holds(uint32_t slot, uint32_t value);
 
-/* Whether a driver has given the answer with this digest recently, and after our build began. */
+/* Whether the node has drawn a conclusion from the present circumstances. The SHA-256 covers both. */
+bool is_marked(const unsigned char *digest);
+
+/* Whether a driver has given the answer with this digest recently, in our build, and with the paths that our variables name. */
 bool is_answer_confirmed(const char *digest);
 
 #endif

@@ -35,6 +35,12 @@ struct comparison {
   int fd;
   /* Compilers treat files as one if they have the same inode, or the same contents and time. */
   struct pairs inodes, times;
+  /* NULL if files must keep their device numbers. */
+  const char *installation;
+  /* The last device that was found to be marked. */
+  double marked_dev;
+  /* What to report if the current check fails. */
+  enum record_failure failure;
 };
 
 static uint64_t bits_at(const void *bytes) {
@@ -89,20 +95,42 @@ static bool check_folder(struct comparison *comparison) {
   return S_ISDIR(found.st_mode) && !unlisted.bad;
 }
 
+/* Whether the node has found the recorded compiler again, and has found that stamps prove something on this device. */
+static bool is_device_marked(struct comparison *comparison, double dev) {
+  if (dev == comparison->marked_dev) return true;
+  if (comparison->installation == NULL) return false;
+  unsigned char digest[DIGEST_BYTES];
+  struct sha256 hash = begin_sha256();
+  add_to_sha256(&hash, comparison->installation, strlen(comparison->installation));
+  add_to_sha256(&hash, &dev, sizeof dev);
+  end_sha256(&hash, digest);
+  if (is_marked(digest)) comparison->marked_dev = dev;
+  return dev == comparison->marked_dev;
+}
+
+static bool differs_only_in_device(struct stamp then, struct stamp now) {
+  bool is_other_device = then.dev != now.dev;
+  then.dev = now.dev;
+  return is_other_device && memcmp(&then, &now, sizeof now) == 0;
+}
+
 static bool check_file(struct comparison *comparison) {
   const char *name = take_text(&comparison->paths), *link = take_text(&comparison->paths);
   struct stat found;
   if (!stat_through(folder_fd(comparison), name, link, &found)) return false;
   struct stamp now = stamp_of(&found), then;
   bool is_unchanged = compare_stamp(comparison, &now, &then);
-  if (!take_u8(&comparison->paths)) return is_unchanged;
+  if (now.dev != then.dev && !is_device_marked(comparison, now.dev)) {
+    comparison->failure = FAILURE_DEVICE;
+    return false;
+  }
+  if (!take_u8(&comparison->paths)) return is_unchanged || (differs_only_in_device(then, now) && has_time_of_kernel(&found));
   unsigned char digest[DIGEST_BYTES];
   take_into(&comparison->paths, digest, sizeof digest);
   if (!(then.mtime_ms >= 0 && then.mtime_ms < 1e18 && now.mtime_ms >= 0 && now.mtime_ms < 1e18)) return false;
   uint64_t then_seconds = (uint64_t)(then.mtime_ms / 1000), now_seconds = (uint64_t)(now.mtime_ms / 1000);
   add_pair(&comparison->times, (struct pair){{bits_at(digest), then_seconds}, {bits_at(digest), now_seconds}});
-  /* Only the node can tell whether a stamp proves anything on another device. */
-  bool may_be_equal = S_ISREG(found.st_mode) && now.dev == then.dev && now.size == then.size;
+  bool may_be_equal = S_ISREG(found.st_mode) && now.size == then.size;
   return is_unchanged || (may_be_equal && has_digest(comparison->fd, name, &now, digest));
 }
 
@@ -144,25 +172,56 @@ static bool check_no_name(struct comparison *comparison) {
 
 static bool check_answer(struct comparison *comparison) { return is_answer_confirmed(take_text(&comparison->paths)); }
 
-/* Leaves a relative directory, or one with `..`, to the node, which resolves those in its own way. */
-static bool check_first_in_path(struct comparison *comparison) {
-  const char *recorded = take_text(&comparison->paths), *name = strrchr(recorded, '/');
-  for (const char *next = getenv("PATH"); name != NULL && next != NULL && *next == '/';) {
-    size_t length = strcspn(next, ":");
-    char *path = text("%.*s%s", (int)length, next, name);
-    bool is_found = strcmp(path, recorded) == 0;
+static bool check_installation(struct comparison *comparison) {
+  comparison->installation = take_text(&comparison->paths);
+  return true;
+}
+
+/*
+ * Continues a search of PATH at `*rest`. Returns whether the next path with this name is `expected`, or, if that is empty,
+ * whether there is none. Leaves a relative directory, or one with `..`, to the node, which resolves those in its own way.
+ */
+static bool is_next_in_path(const char **rest, const char *name, const char *expected) {
+  while (*rest != NULL && **rest == '/') {
+    size_t length = strcspn(*rest, ":");
+    char *path = text("%.*s/%s", (int)length, *rest, name);
+    *rest = (*rest)[length] == ':' ? *rest + length + 1 : NULL;
+    bool is_found = strcmp(path, expected) == 0;
     bool is_passed = !is_found && strstr(path, "/../") == NULL && type_at(AT_FDCWD, path) == TYPE_ABSENT;
     free(path);
     if (!is_passed) return is_found;
-    next += length + (next[length] == ':');
   }
-  return false;
+  return *rest == NULL && *expected == '\0';
 }
 
-static bool (*const CHECKS[])(struct comparison *) = {
-    [CHECK_FOLDER] = check_folder,       [CHECK_FILE] = check_file,           [CHECK_TYPE] = check_type,
-    [CHECK_NO_FOLDER] = check_no_folder, [CHECK_REAL_PATH] = check_real_path, [CHECK_REPLACEABLE] = check_replaceable,
-    [CHECK_NO_NAME] = check_no_name,     [CHECK_ANSWER] = check_answer,       [CHECK_FIRST_IN_PATH] = check_first_in_path,
+static bool check_first_in_path(struct comparison *comparison) {
+  const char *recorded = take_text(&comparison->paths), *slash = strrchr(recorded, '/'), *rest = getenv("PATH");
+  return slash != NULL && is_next_in_path(&rest, slash + 1, recorded);
+}
+
+static bool check_all_in_path(struct comparison *comparison) {
+  const char *name = take_text(&comparison->paths), *rest = getenv("PATH");
+  struct fields found = take_fields(&comparison->paths);
+  bool holds = rest != NULL;
+  while (holds && found.at < found.end) holds = is_next_in_path(&rest, name, take_text(&found)) && !found.bad;
+  return holds && is_next_in_path(&rest, name, "");
+}
+
+static const struct {
+  bool (*holds)(struct comparison *);
+  enum record_failure failure;
+} CHECKS[] = {
+    [CHECK_FOLDER] = {check_folder, FAILURE_FILES},
+    [CHECK_FILE] = {check_file, FAILURE_FILES},
+    [CHECK_TYPE] = {check_type, FAILURE_FILES},
+    [CHECK_NO_FOLDER] = {check_no_folder, FAILURE_FILES},
+    [CHECK_REAL_PATH] = {check_real_path, FAILURE_FILES},
+    [CHECK_REPLACEABLE] = {check_replaceable, FAILURE_OUTPUTS},
+    [CHECK_NO_NAME] = {check_no_name, FAILURE_FILES},
+    [CHECK_ANSWER] = {check_answer, FAILURE_DRIVER_ANSWER},
+    [CHECK_FIRST_IN_PATH] = {check_first_in_path, FAILURE_PROGRAMS},
+    [CHECK_ALL_IN_PATH] = {check_all_in_path, FAILURE_PROGRAMS},
+    [CHECK_INSTALLATION] = {check_installation, FAILURE_FILES},
 };
 
 /* Looks up the first pair with the same value as `pairs[at]` in a hash table of positions, and adds `at` if it is the first. */
@@ -189,16 +248,19 @@ static bool are_grouped_alike(const struct pairs *all) {
   return at == count;
 }
 
-bool paths_are_as_recorded(struct fields paths) {
-  struct comparison comparison = {.paths = paths, .folder = "/", .fd = -1};
+enum record_failure compare_paths(struct fields paths) {
+  struct comparison comparison = {.paths = paths, .folder = "/", .fd = -1, .marked_dev = -1};
   bool holds = true;
   while (holds && comparison.paths.at < paths.end) {
     uint8_t check = take_u8(&comparison.paths);
-    holds = check < sizeof CHECKS / sizeof *CHECKS && CHECKS[check](&comparison) && !comparison.paths.bad;
+    bool is_known = check < sizeof CHECKS / sizeof *CHECKS;
+    comparison.failure = is_known ? CHECKS[check].failure : FAILURE_FILES;
+    holds = is_known && CHECKS[check].holds(&comparison) && !comparison.paths.bad;
   }
   if (comparison.fd >= 0) close(comparison.fd);
+  if (holds) comparison.failure = FAILURE_FILES;
   holds = holds && are_grouped_alike(&comparison.inodes) && are_grouped_alike(&comparison.times);
   free(comparison.inodes.list.at);
   free(comparison.times.list.at);
-  return holds && !paths.bad;
+  return holds && !paths.bad ? FAILURE_NONE : comparison.failure;
 }

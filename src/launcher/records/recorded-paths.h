@@ -2,8 +2,9 @@
 #ifndef HG_RECORDED_PATHS_H
 #define HG_RECORDED_PATHS_H
 
+#include "../constants.h"
 #include "../wire.h"
 
-bool paths_are_as_recorded(struct fields paths);
+enum record_failure compare_paths(struct fields paths);
 
 #endif

@@ -48,27 +48,23 @@ static void add_environment(struct sha256 *hash, struct fields unread) {
   free(sorted);
 }
 
-/* For another call, the node may have drawn the recorded conclusion from this environment. */
-static bool is_marked(const unsigned char digest[DIGEST_BYTES]) {
-  struct fields mark = {digest, digest + DIGEST_BYTES, false};
-  uint32_t slot = STATE_SLOTS + take_u32(&mark) % ENVIRONMENT_SLOTS;
-  return slot_holds(slot, take_u32(&mark) | 1);
-}
-
-bool variables_are_as_recorded(struct fields variables) {
+enum record_failure compare_variables(struct fields variables) {
   static const unsigned char BUILD_ID[] = "HG_BUILD=";
   unsigned char digest[DIGEST_BYTES], conclusion[DIGEST_BYTES];
   struct sha256 values = begin_sha256(), covered = begin_sha256();
+  int wanted_flags = take_u8(&variables);
+  if (stream_flags(wanted_flags) != take_u8(&variables)) return FAILURE_STREAMS;
   add_values(&values, take_fields(&variables));
-  if (!ends_as_recorded(&values, &variables, digest)) return false;
+  if (!ends_as_recorded(&values, &variables, digest)) return FAILURE_VARIABLES;
   take_into(&variables, conclusion, sizeof conclusion);
   add_to_sha256(&covered, conclusion, sizeof conclusion);
   struct sha256 whole = covered;
   add_environment(&covered, take_fields(&variables));
   bool is_same = ends_as_recorded(&covered, &variables, digest);
-  if (!well_formed(&variables)) return false;
-  if (is_same || is_marked(digest)) return true;
+  if (!well_formed(&variables)) return FAILURE_VARIABLES;
+  /* For another call, the node may have drawn the recorded conclusion from this environment. */
+  if (is_same || is_marked(digest)) return FAILURE_NONE;
   add_environment(&whole, (struct fields){BUILD_ID, BUILD_ID + sizeof BUILD_ID, false});
   end_sha256(&whole, digest);
-  return is_marked(digest);
+  return is_marked(digest) ? FAILURE_NONE : FAILURE_ENVIRONMENT;
 }

@@ -1,9 +1,10 @@
-/* Compares the variables of a call record with the environment. Spec: src/repeats/recorded-variables.ts. */
+/* Compares the streams and variables of a call record with ours. Spec: src/repeats/recorded-variables.ts. */
 #ifndef HG_RECORDED_VARIABLES_H
 #define HG_RECORDED_VARIABLES_H
 
+#include "../constants.h"
 #include "../wire.h"
 
-bool variables_are_as_recorded(struct fields variables);
+enum record_failure compare_variables(struct fields variables);
 
 #endif

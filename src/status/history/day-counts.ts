@@ -18,12 +18,14 @@ export function countsOf(records: readonly JobRecord[]): readonly DayCount[] {
     const text = key.join('\0')
     counts.set(text, (counts.get(text) ?? 0) + 1)
   }
-  for (const { startedAt, compile, link, place, miss } of records) {
+  for (const { startedAt, compile, link, place, miss, repeated, notRepeated } of records) {
     const day = dayOf(startedAt)
     count(day, 'calls', '')
     if (compile) count(day, 'compiles', '')
     if (link) count(day, 'links', place.at)
     if (miss !== undefined) count(day, 'miss', miss.code)
+    if (repeated) count(day, 'repeated', '')
+    if (notRepeated !== undefined) count(day, 'not-repeated', notRepeated)
     const cause = place.at === 'local' ? countedCause(place.cause) : undefined
     if (cause !== undefined) count(day, 'cause', cause)
     if (place.at === 'local') count(day, 'reason', place.reason)
@@ -62,6 +64,8 @@ export function statsOf(counts: readonly Amount[]): Stats {
     compiles: sum('compiles'),
     remote: sum('peer'),
     cached: sum('cache'),
+    ...(sum('repeated') > 0 && { repeated: sum('repeated') }),
+    ...(sum('not-repeated') > 0 && { notRepeated: of('not-repeated') }),
     ...(sum('links') > 0 && { links: sum('links'), linksCached: of('links')['cache'] ?? 0 }),
     byMiss: of('miss'),
     byCache: of('cache'),

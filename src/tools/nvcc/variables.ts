@@ -1,4 +1,5 @@
 import { inFolder } from '../../base/paths/file-name.ts'
+import { namesMatching } from '../../inputs/variables.ts'
 
 /** These add arguments to nvcc's programs, past the allowlist, or make those read other files. */
 const REFUSED =
@@ -12,20 +13,19 @@ export const SEARCH_VARIABLES: readonly string[] = ['PATH', 'LD_LIBRARY_PATH']
 
 /** The name of a variable with which a call has to run untouched, if any. */
 export function refusedNvccVariable(env: ReadonlyMap<string, string>): string | undefined {
-  return [...env.keys()].find((name) => REFUSED.test(name) && env.get(name) !== '')
+  return namesMatching(env, REFUSED).find((name) => env.get(name) !== '')
 }
 
 /** A variable that cicc or ptxas may read, if any. A worker gives them none. NVIDIA's images have versions as labels. */
 export function variableOfDeviceSteps(env: ReadonlyMap<string, string>): string | undefined {
-  return [...env.keys()].find((name) => /^(?:NVVM|LIBNVVM|CICC|PTXAS)(?!_VERSION$)/.test(name))
+  return namesMatching(env, /^(?:NVVM|LIBNVVM|CICC|PTXAS)(?!_VERSION$)/)[0]
 }
 
 /** The variables that belong in the key, in sorted order. nvcc's profile can refer to any variable. */
 export function keyedVariables(env: ReadonlyMap<string, string>, profile: string): readonly string[] {
-  const inProfile = new Set(profile.match(/\w+/g))
-  return [...env.keys()]
-    .filter((name) => (KEYED.test(name) || inProfile.has(name)) && !SEARCH_VARIABLES.includes(name))
-    .sort()
+  const inProfile = new RegExp(`^(?:${[...new Set(profile.match(/\w+/g))].join('|')})$`)
+  const names = new Set([...namesMatching(env, KEYED), ...namesMatching(env, inProfile)])
+  return [...names].filter((name) => !SEARCH_VARIABLES.includes(name)).sort()
 }
 
 /** Where nvcc puts its temporary files. */

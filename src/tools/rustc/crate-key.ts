@@ -7,7 +7,7 @@ import { plainForm } from '../../cache/lookup.ts'
 import { findManifest } from '../../cache/manifests.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import { unnoted } from '../../inputs/dependencies.ts'
-import { pathFolders } from '../../toolchain/program-folders.ts'
+import { directoriesWith } from '../../toolchain/call-path.ts'
 import { followLists, kindAndName, type ListedInput, type ListedKey } from '../shared/input-lists.ts'
 import { movedPath } from '../shared/path-map.ts'
 import type { RustcComponents } from './components.ts'
@@ -107,10 +107,7 @@ function stateOf({ table }: RustcComponents, { call, cwd, folders }: Crate, kind
   // A macro gets the entries in the file system's order, and with their types.
   if (kind === 'names')
     return table.entriesIn(name).map((each) => `${each.name}/${each.isFile()}/${each.isDirectory()}`)
-  if (kind === 'program')
-    return pathFolders(call.env.get('PATH'), cwd)
-      .filter((folder) => table.exists(`${folder}/${name}`))
-      .map((folder) => withPlaceholders(folders, folder))
+  if (kind === 'program') return directoriesWith(name, call.env, cwd).map((folder) => withPlaceholders(folders, folder))
   const stat = kind === 'times' ? table.stat(name) : unnoted(() => table.stat(name)) // `keyOf` has noted the entry.
   // A link has times of its own, and a target even if that does not exist.
   if (kind === 'times')

@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import { inFolder } from '../../base/paths/file-name.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { Reads } from '../../inputs/reads.ts'
-import { pathFolders } from '../../toolchain/program-folders.ts'
+import { directoriesWith } from '../../toolchain/call-path.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
 import type { RustcCommand } from './rustc-command.ts'
 import { hasOwnPrefix } from './variables.ts'
@@ -32,10 +32,12 @@ function driverAndLinker(
   const valuesOf = (prefix: string) => args.flatMap((arg) => (arg.startsWith(prefix) ? arg.slice(prefix.length) : []))
   const chosen = valuesOf('-fuse-ld=').map((name) => (name.includes('/') ? name : `ld.${name}`))
   const linker = valuesOf('--ld-path=').at(-1) ?? chosen.at(-1) ?? 'ld'
-  const searched = pathFolders(env.get('PATH'), cwd)
   const locate = (name: string, folders: readonly string[]) =>
-    (name.includes('/') ? [name] : folders.map((folder) => `${folder}/${name}`))
+    (name.includes('/')
+      ? [name]
+      : [...folders, ...directoriesWith(name, env, cwd)].map((folder) => `${folder}/${name}`)
+    )
       .map((path) => inFolder(cwd, path))
       .find((path) => files.exists(path))
-  return [locate(driver, searched), locate(linker, [...valuesOf('-B'), ...searched])]
+  return [locate(driver, []), locate(linker, valuesOf('-B'))]
 }

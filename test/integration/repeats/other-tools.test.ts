@@ -44,6 +44,14 @@ async function assertNoticed(folder: RepeatFolder, build: Build, changes: Readon
   }
 }
 
+/** Another directory in PATH affects no record, until it has a linker. Then launchers may serve only `unaffected` calls. */
+async function assertFollowsPath(folder: RepeatFolder, build: Build, unaffected: number): Promise<void> {
+  const withPath = { ...build, clean: `${build.clean} && mkdir -p ../tools && PATH=${folder.path}/tools:$PATH` }
+  assert.equal(await assertAsPlain(folder, withPath), build.calls)
+  await folder.run('sh', '-c', 'ln -s "$(command -v ld.gold)" tools/ld')
+  assert.equal(await assertAsPlain(folder, withPath), unaffected)
+}
+
 const manifest = (name: string, rest: string) =>
   `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2021"\n${rest}`
 
@@ -70,6 +78,7 @@ test('launchers serve crates after their target directory was removed', { skip: 
     calls: 5,
   }
   await assertServedWithoutNode(folder, build)
+  if (process.platform === 'linux') await assertFollowsPath(folder, build, 2)
   await assertNoticed(folder, build, { 'echo 2 > number': 4, 'echo "pub const N: u32 = 2;" > deep/src/lib.rs': 2 })
 })
 
@@ -110,6 +119,7 @@ test('launchers serve a link whose objects were written again', { skip: withoutE
     calls: 1,
   }
   await assertServedWithoutNode(folder, build)
+  await assertFollowsPath(folder, build, 0)
   await assertNoticed(folder, build, { 'gcc -O2 -c b.c; ar rc 1/libb.a b.o': 0, 'gcc -O2 -c a.c -o 1/a.o': 0 })
   await folder.assertRepeated(commandOf(build, 'hgbuild'), 1)
   assert.equal(await assertAsPlain(folder, { ...build, clean: 'rm app && touch app && chmod 600 app' }), 0)

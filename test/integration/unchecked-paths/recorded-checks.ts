@@ -78,6 +78,14 @@ function parseChecks(block: Buffer): ReadonlyMap<string, Check> {
           add(join(searched, basename(name)), 'absent path')
         }
         break
+      case PATH_CHECKS.allInPath: {
+        const found = String(take(take(4).readUInt32LE())).split('\0')
+        for (const path of ENVIRONMENT.PATH.split(':').map((searched) => join(searched, name)))
+          if (!found.includes(path)) add(path, 'absent path')
+        break
+      }
+      case PATH_CHECKS.installation:
+        break
       default:
         assert.equal(kind, PATH_CHECKS.replaceable)
     }

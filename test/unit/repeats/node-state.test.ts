@@ -60,3 +60,11 @@ test('a record outlasts the withdrawal of another result and a restart, and stay
   await second.rules.flush()
   assert.notDeepEqual(startNode(saved).recorded(), before)
 })
+
+test('a record that was made after the cache was cleared outlasts a restart', async () => {
+  const saved = {}
+  const { rules, recorded } = startNode(saved)
+  await rules.clear([KEY])
+  await rules.clear([KEY])
+  assert.deepEqual(startNode(saved).recorded(), recorded())
+})

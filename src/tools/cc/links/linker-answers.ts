@@ -4,6 +4,7 @@ import { statStamp } from '../../../base/files/file-stamp.ts'
 import { LINKER_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits/limits.ts'
 import { baseName, tidyPath } from '../../../base/paths/file-name.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
+import { directoriesWith } from '../../../toolchain/call-path.ts'
 import { loadedLibraries } from '../../../toolchain/loaded-libraries.ts'
 import { driverFolders, pathFolders } from '../../../toolchain/program-folders.ts'
 import { findInPath } from '../../../toolchain/toolchain-driver.ts'
@@ -31,6 +32,8 @@ export interface LinkerAnswer {
   readonly absentFolders: readonly string[]
   /** Absent paths that the driver tries before it finds `linker`. */
   readonly absentLinkers: readonly string[]
+  /** The names under which a linker is searched in PATH. */
+  readonly linkerNames: readonly string[]
   /** The linker's built-in library directories, which it searches after all `-L` directories. */
   readonly linkerFolders: readonly string[]
   /** Where further code that the link may run is or would be: the linker's libraries and gcc's programs for LTO. */
@@ -92,7 +95,14 @@ export class LinkerAnswers {
       return { names, ...checked }
     }
     const cached = this.#cache.get(key, ask, (found, ageMs) => this.#isValid(found, ageMs, query))
-    const own = (found: CachedQuery) => found.answer && movedAnswer(found.answer, found.names, names)
+    const own = (found: CachedQuery) => {
+      if (found.answer === undefined) return undefined
+      // PATH counts through what these searches find. A configure test gets no record.
+      if (query.invocation.source === undefined)
+        for (const name of new Set([...found.answer.linkerNames, ...found.check.programs]))
+          directoriesWith(name, env, cwd)
+      return movedAnswer(found.answer, found.names, names)
+    }
     return cached instanceof Promise ? cached.then(own) : own(cached)
   }
 
@@ -159,6 +169,7 @@ export class LinkerAnswers {
       driverFolders: ownFolders,
       absentFolders,
       absentLinkers,
+      linkerNames: [name, prefixed],
       programs,
       specs: specsState(reportedSpecs(linking.stderr, searched, cwd), begun),
     }

@@ -1,3 +1,4 @@
+import { Variables } from '../../../inputs/variables.ts'
 import type { ToolchainId } from '../../../toolchain/toolchain.ts'
 import { LINKER_VARIABLE } from '../calls/refused-environment.ts'
 import type { LinkerInput } from './linker-call.ts'
@@ -99,6 +100,8 @@ const COMPILER_ONLY =
 /** Variables that affect the driver's output. An empty `LIBRARY_PATH` is not the same as none: it means `.`. */
 const QUERY_VARIABLES: readonly string[] = ['PATH', 'LIBRARY_PATH']
 
+/** PATH is not noted here, because `LinkerAnswers` notes the programs that it leads to. */
 function variables(env: ReadonlyMap<string, string>): Readonly<Record<string, string>> {
-  return Object.fromEntries(QUERY_VARIABLES.flatMap((name) => (env.has(name) ? [[name, env.get(name) ?? '']] : [])))
+  const entries = QUERY_VARIABLES.map((name) => [name, (name === 'PATH' ? Variables.unnoted(env) : env).get(name)])
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined))
 }

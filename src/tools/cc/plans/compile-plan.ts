@@ -74,6 +74,7 @@ export async function planCompile(
     subject: source,
     isCompile: true,
     isStateless: true,
+    terminalAffectsOnlyMessages: true,
     action: {
       ...action,
       identity: identity && { ...identity, step: { cwd: hello.cwd, source, output, advice: identity.advice } },

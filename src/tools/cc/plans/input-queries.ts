@@ -2,6 +2,7 @@ import { withDeadline } from '../../../base/async/deadline.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
+import { noting } from '../../../inputs/dependencies.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { readingOptions } from '../calls/reading-options.ts'
 import type { CcComponents } from '../components.ts'
@@ -15,11 +16,13 @@ const QUERY_MAX_MS = 120_000
  */
 export async function queryPreprocessor(
   { clock, lightSlots, runInNode }: Pick<CcComponents, 'clock' | 'lightSlots' | 'runInNode'>,
-  { hello }: Call,
+  { hello, launcher }: Call,
   invocation: CompileInvocation,
   mode: readonly string[],
   signal: AbortSignal,
 ): Promise<ChildResult | undefined> {
+  noting()?.addObstacle('each plan has to run the preprocessor')
+  if (launcher?.isRecording) return undefined
   const { calledAs = hello.compiler, cwd, env } = hello
   const argv = [calledAs, ...readingOptions(invocation), ...mode, '-x', invocation.language, invocation.source]
   const run = (until: AbortSignal) => runInNode(argv, { cwd, env, maxBytes: INPUT_MAX_BYTES }, until)

@@ -55,17 +55,17 @@ export async function planLink(
   if (link.isTest) return planTestLink(components, links, call, toolchain, link)
 
   const step = inFolder(hello.cwd, link.output)
-  if (hello.stderrIsTerminal && links.costs.wasRepeated(step)) return uncached
+  // Costs only choose between equal outputs, and a result that is stored is worth a record.
+  const isRecorded = call.launcher?.isRecording === true
+  if (!isRecorded && hello.stderrIsTerminal && links.costs.wasRepeated(step)) return uncached
   const sizeOf = (name: string) => {
     const stat = unnoted(() => table.stat(inFolder(hello.cwd, name)))
     return typeof stat === 'object' ? stat.size : 0
   }
   const inputBytes = link.inputs.reduce((sum, name) => sum + sizeOf(name), 0)
-  // Costs only choose between equal outputs, and a result that is stored is worth a record.
-  const isRecorded = call.launcher?.isRecording === true
   const isWorthCaching = () => isRecorded || link.optimizes || links.costs.isWorthCaching(step, inputBytes)
   const planned = isWorthCaching() && (await planCached(components, links, { call, toolchain, link, isWorthCaching }))
-  if (planned) return { ...planned, ...described }
+  if (planned) return { ...planned, ...described, terminalAffectsOnlyMessages: true }
   const onOutcome = () => times.atSince !== undefined && links.costs.note(step, clock.wallTime() - times.atSince)
   return { ...uncached, onOutcome }
 }

@@ -12,7 +12,7 @@ import type { PathTable } from '../../../inputs/path-table.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { type Access, parseLog } from '../../../observer/observer-log.ts'
 import type { QueryInit, ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
-import { installationAccesses, isAsProbed, probedPaths } from './probed-paths.ts'
+import { installationAccesses, isAsProbed, probedPaths, searchesOfPath } from './probed-paths.ts'
 
 // A driver looks around its machine before it answers: for other versions of gcc, for C++ libraries, for SDKs. It does not
 // say where it has looked, so its answer can be outdated although the compiler itself is unchanged.
@@ -45,6 +45,8 @@ export interface AnswerCheck {
   readonly isObserved: boolean
   /** Equal for checks that look at the same paths, or confirm the same answer. */
   readonly digest: string
+  /** The names that the driver has searched in PATH. `digest` leaves out where they were missing, so note those searches. */
+  readonly programs: readonly string[]
   /** Whether the driver would still give this answer. If so, the grounds for that are noted. */
   holds(use: AnswerUse): boolean
 }
@@ -55,7 +57,7 @@ export interface CheckedAnswer<T> {
 }
 
 const BUILDS_MAX = 256
-const NEVER_HOLDS: AnswerCheck = { isObserved: true, digest: '', holds: () => false }
+const NEVER_HOLDS: AnswerCheck = { isObserved: true, digest: '', programs: [], holds: () => false }
 
 /** Runs queries whose answers depend on what else is installed, and tells for how long each answer holds. */
 export class AnswerChecks {
@@ -90,7 +92,7 @@ export class AnswerChecks {
     const { observer } = this.#components
     const check =
       observer && runs.length > 0 && runs.every((accesses) => accesses !== undefined)
-        ? this.#byPaths(observer, runs.flat(), began)
+        ? this.#byPaths(observer, runs.flat(), began, use)
         : this.#byBuild(sha256(JSON.stringify([key, answer])), number)
     check.holds(use) // The other launchers of this build need not wait for a second call.
     return { answer, check }
@@ -107,18 +109,17 @@ export class AnswerChecks {
     return { answer, accesses: log.isComplete ? installationAccesses(log.accesses, argv, init) : undefined }
   }
 
-  #byPaths({ table }: QueryObserver, accesses: readonly Access[], began: number): AnswerCheck {
+  #byPaths({ table }: QueryObserver, accesses: readonly Access[], began: number, { env }: AnswerUse): AnswerCheck {
     const paths = unnoted(() => probedPaths(table, accesses, { began, ended: this.#components.clock.wallTime() }))
     if (paths === undefined) return NEVER_HOLDS
+    const { programs, others } = unnoted(() => searchesOfPath(accesses, env.get('PATH')))
     let checkedIn = -1
     return {
       isObserved: true,
       digest: sha256(
-        paths
-          .map(({ kind, path }) => kind + path)
-          .sort()
-          .join('\0'),
+        [...programs, ...new Set(others.map(({ kind, found, path }) => kind + found + path))].sort().join('\0'),
       ),
+      programs,
       holds: ({ after, pass = table.passes.after(after) }) => {
         if (checkedIn < pass && !unnoted(() => paths.every((path) => isAsProbed(table, path, pass)))) return false
         checkedIn = Math.max(checkedIn, pass)
@@ -134,12 +135,13 @@ export class AnswerChecks {
     return {
       isObserved: false,
       digest,
+      programs: [],
       holds: (use) => {
         const build = buildOf(use)
         const ageMs = clock.wallTime() - answeredAt
         const isRecent = ageMs >= 0 && ageMs < (build === '' ? ANSWER_OUTSIDE_BUILD_MS : ANSWER_IN_BUILD_MS)
         if (queryNumber <= this.#queriesBefore(build) || !isRecent) return false
-        nodeState?.confirmAnswer(digest, build, answeredAt)
+        nodeState?.confirmAnswer(digest, use.env, answeredAt)
         noting()?.answers.add(digest)
         return true
       },

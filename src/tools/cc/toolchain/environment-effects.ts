@@ -11,7 +11,9 @@ import {
   SEARCH_ANSWERS_MAX,
 } from '../../../base/limits/limits.ts'
 import { noting } from '../../../inputs/dependencies.ts'
+import { isPathVariable } from '../../../inputs/node-state.ts'
 import { Variables } from '../../../inputs/variables.ts'
+import { directoriesWith } from '../../../toolchain/call-path.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { comparedVariables, type Variable } from '../calls/environment.ts'
 import type { CompileInvocation, EnvironmentEffect } from '../calls/invocation.ts'
@@ -81,7 +83,10 @@ export class EnvironmentEffects {
     const variables = comparedVariables(Variables.unnoted(call.env))
     const counted = variables.map((variable) => (isIgnored(variable, seen) ? variable[0] : variable.join('=')))
     // Environments that name the same paths lead the driver to the same files, so they share one confirmation.
-    const key = [query, ...counted.filter((variable) => /[\\/]/.test(variable)).sort()].join('\0')
+    const key = [
+      query,
+      ...counted.filter((variable) => /[\\/]/.test(variable) && !isPathVariable(variable)).sort(),
+    ].join('\0')
     const ask = () =>
       this.#answerChecks.ask({ ...call, key, processes: this.#drivers.processes }, async (observed) => {
         const effect = await this.#compare(observed, call, args, variables, seen.suspects)
@@ -96,6 +101,7 @@ export class EnvironmentEffects {
       if (effect !== undefined) dependencies?.addObstacle('the effect of the environment expires')
       // A record serves another environment only if the record's own checks cover what that leads the driver to.
       dependencies?.harmlessEnvironment.queries.push(query, check.digest)
+      if (dependencies !== undefined) for (const name of check.programs) directoriesWith(name, call.env, call.cwd)
       for (const [at, [name]] of variables.entries())
         if (counted[at] !== name) dependencies?.harmlessEnvironment.variables.add(name)
       return effect

@@ -6,6 +6,7 @@ import type { Observation } from '../../../inputs/dependencies.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { Reads } from '../../../inputs/reads.ts'
 import type { Access } from '../../../observer/observer-log.ts'
+import { plainPath } from '../../../toolchain/call-path.ts'
 import { isScratchPath } from '../../../toolchain/scratch-folder.ts'
 import type { QueryInit } from '../../../toolchain/toolchain-process.ts'
 import { foldersAround } from '../includes/search-path-dependencies.ts'
@@ -40,6 +41,24 @@ export function installationAccesses(
 const VIRTUAL_FILE = /^\/(?:dev(?!\/shm\/)|proc|sys)(?:\/|$)/
 /** The driver's own libraries are part of its toolchain, and `ld.so.cache` changes with every installed package. */
 const OF_LOADER = /\.so(?:\.[^/]*)?$/
+
+/** The names that a driver has searched in PATH, and its accesses apart from the failed steps of those searches. */
+export function searchesOfPath(
+  accesses: readonly Access[],
+  variable: string | undefined,
+): { readonly programs: readonly string[]; readonly others: readonly Access[] } {
+  const directories = plainPath(variable) ?? []
+  const foundAt = new Map(accesses.map(({ path, found }) => [path, found]))
+  // A search tries each directory until it finds something.
+  const isSearched = (name: string) => {
+    const end = directories.find((directory) => foundAt.get(`${directory}/${name}`) !== 'nothing')
+    return end === undefined || foundAt.has(`${end}/${name}`)
+  }
+  const inFirst = [...foundAt.keys()].filter((path) => posix.dirname(path) === directories[0])
+  const programs = inFirst.map((path) => posix.basename(path)).filter(isSearched)
+  const steps = new Set(programs.flatMap((name) => directories.map((directory) => `${directory}/${name}`)))
+  return { programs, others: accesses.filter(({ path, found }) => found !== 'nothing' || !steps.has(path)) }
+}
 
 /** The present state of the accessed paths. Undefined if one may have changed since the query began. */
 export function probedPaths(

@@ -3,6 +3,7 @@ import { AgingMap } from '../../../../base/collections/aging-map.ts'
 import { sha256 } from '../../../../base/data/digest.ts'
 import { LINKER_ANSWERS_MAX } from '../../../../base/limits/limits.ts'
 import type { PathTable } from '../../../../inputs/path-table.ts'
+import { namesMatching } from '../../../../inputs/variables.ts'
 import { loadedLibraries } from '../../../../toolchain/loaded-libraries.ts'
 import type { CompilerStart } from '../../../../toolchain/registry-entries.ts'
 import type { ToolchainProcesses } from '../../../../toolchain/toolchain-process.ts'
@@ -63,9 +64,13 @@ export class MachOLinkers {
 
   /** Returns a reason if the link cannot be cached. The driver is asked every time, because its answer is in the key. */
   async find({ compiler, args, cwd, env }: CompilerStart): Promise<MachOLink | string> {
-    const refused = [...env.keys()].find((name) => REFUSED.test(name) && !KEYED.test(name))
+    const refused = namesMatching(env, REFUSED).find((name) => !KEYED.test(name))
     if (refused !== undefined) return `the variable ${refused} is set`
-    const variables = Object.fromEntries([...env].filter(([name]) => KEYED.test(name)).sort())
+    const variables = Object.fromEntries(
+      namesMatching(env, KEYED)
+        .map((name) => [name, env.get(name) ?? ''] as const)
+        .sort(),
+    )
     const path = env.get('PATH')
     const answer = await this.#processes.ask([compiler, ...args, '-###'], { cwd, env: queryEnv(variables, path) })
     if (answer?.exitCode !== 0) return 'the compiler did not say how it links'

@@ -1,0 +1,25 @@
+import type { Planned } from '../contract/tool.ts'
+import {
+  JOBSERVER_IS_CLOSED,
+  STDERR_IS_TERMINAL,
+  STDOUT_IS_TERMINAL,
+  STREAMS_ARE_SEPARATE,
+} from '../protocols/launcher-messages.ts'
+import type { LocalAnswer, NotedPlan } from './local-answer.ts'
+
+/** Two bytes: the flags of the hello on which an answer depends, and those of them that are set. */
+export function recordedStreams(
+  { call: { hello }, planned, dependencies }: NotedPlan & { readonly planned: Planned },
+  { commands }: LocalAnswer,
+): Uint8Array {
+  const allCount = planned.terminalAffectsOnlyMessages !== true
+  const prints = commands.some((command) => command.type === 'print' && command.bytes.length > 0)
+  const counted = [
+    { bit: STDERR_IS_TERMINAL, isSet: hello.stderrIsTerminal, counts: allCount || prints },
+    { bit: STDOUT_IS_TERMINAL, isSet: hello.stdoutIsTerminal, counts: allCount },
+    { bit: STREAMS_ARE_SEPARATE, isSet: hello.streamsAreSeparate, counts: allCount },
+    { bit: JOBSERVER_IS_CLOSED, isSet: hello.jobserverIsClosed, counts: dependencies.variables.has('MAKEFLAGS') },
+  ].filter(({ counts }) => counts)
+  const bitsOf = (flags: typeof counted) => flags.reduce((bits, { bit }) => bits | bit, 0)
+  return Uint8Array.of(bitsOf(counted), bitsOf(counted.filter(({ isSet }) => isSet)))
+}

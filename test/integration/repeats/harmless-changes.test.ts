@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict'
+import { closeSync, openSync } from 'node:fs'
+import { test } from 'node:test'
+import { refusing } from '../../lab/container.ts'
+import { assertRecordsSurvive, MAKEFILE_OF_OBJECTS, OBJECTS } from '../../lab/harmless-changes.ts'
+import { flushNodes, nodeListens } from '../../lab/nodes.ts'
+import { namespacesMissing, programsMissing } from '../../lab/support.ts'
+import { seeds } from '../../unit/tools/seeds.ts'
+import { RepeatFolder, UNCHECKED } from './repeat-folder.ts'
+
+const skip = programsMissing('gcc', 'clang', 'make', 'script')
+const PROJECT = {
+  ...Object.fromEntries(OBJECTS.map((_, at) => [`part${at}.c`, `#include <stddef.h>\nsize_t part = ${at};\n`])),
+  Makefile: MAKEFILE_OF_OBJECTS,
+}
+
+for (const isTraced of [true, false]) {
+  test(`${isTraced ? 'with' : 'without'} tracing, records survive harmless changes`, { skip }, async (t) => {
+    const folder = new RepeatFolder(t, PROJECT, UNCHECKED)
+    await folder.shell(`${isTraced ? '' : refusing(folder.path, ['ptrace']).join(' ')} hg node start --detach`)
+    await nodeListens(folder)
+    for (const CC of isTraced ? ['gcc', 'clang'] : ['gcc']) {
+      const run = (command: string) => folder.repeatedBy(command, { CC })
+      await run('hgbuild make -B')
+      for (const seed of seeds('1-1')) await assertRecordsSurvive({ home: folder.home, run }, seed)
+    }
+  })
+}
+
+test('a record with warnings serves a log file, but not a terminal', { skip }, async (t) => {
+  const folder = new RepeatFolder(t, { 'a.c': '#warning old\n' }, { ...UNCHECKED, TERM: 'xterm' })
+  const compile = 'sh -c "clang -c a.c"'
+  const atTerminal = async (command: string) => (await folder.shell(`script -qec '${command}' /dev/null`)).stdout
+  await folder.assertRepeated(`hgbuild --quiet ${compile}`, 1)
+  assert.equal(await folder.repeatedBy(`hgbuild --quiet ${compile} >log 2>&1`), 1)
+  assert.equal(await atTerminal(`hgbuild --quiet ${compile}`), await atTerminal(compile))
+})
+
+test('records survive a new container, unless a file differs there', {
+  skip: skip || namespacesMissing(),
+}, async (t) => {
+  const sources = { 'image/a.c': 'int a = 1;\n', 'image/b.c': 'int b = 1;\n', 'image/c.c': 'int c = 1;\n' }
+  const folder = new RepeatFolder(t, sources, UNCHECKED)
+  await folder.run('mkdir', 'empty', 'p')
+  const cc1 = '$(gcc -print-prog-name=cc1)'
+  await folder.run('sh', '-c', `cp ${cc1} image`)
+  /** Starts the node in a new mount namespace, with the sources and a part of the compiler on a new device. */
+  const boot = async () => {
+    const mounts = `mount -t overlay -o lowerdir=image:empty overlay p; mount --bind p/cc1 ${cc1};`
+    const { exitCode, stderr } = await folder.shell(`unshare -m sh -ec '${mounts} hg node start --detach'`)
+    assert.equal(exitCode, 0, stderr)
+    const { pid } = await nodeListens(folder)
+    const namespace = openSync(`/proc/${pid}/ns/mnt`, 'r') // This keeps its device number from being used again.
+    t.after(() => closeSync(namespace))
+    return async (source: string) => {
+      const served = await folder.repeatedBy(`nsenter -m -t ${pid} env -C "$PWD" hgbuild gcc -c p/${source}`)
+      await flushNodes(folder)
+      return served
+    }
+  }
+  const inFirst = await boot()
+  for (const source of ['a.c', 'b.c', 'c.c']) await inFirst(source)
+  await folder.stopNode()
+  folder.write('image/c.c', 'int c = 2;\n')
+  const inSecond = await boot()
+  assert.deepEqual([await inSecond('a.c'), await inSecond('b.c'), await inSecond('c.c')], [0, 1, 0])
+  assert.match(await folder.hg('stats'), /hits through the node +1\n +new device number +1\n/)
+  const ours = folder.take('b.o', 'c.o')
+  await folder.run('gcc', '-c', 'image/b.c', 'image/c.c')
+  assert.deepEqual(ours, folder.take('b.o', 'c.o'))
+})
