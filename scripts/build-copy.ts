@@ -16,7 +16,7 @@ import { systemRandom } from '../src/base/random.ts'
 import { commandOf, processAlive } from '../src/cli/nodes/processes.ts'
 import { withStartLock } from '../src/cli/nodes/start-lock.ts'
 import { bundlePage } from './bundle-page.ts'
-import { bundlePrograms } from './bundle-programs.ts'
+import { bundlePrograms, compileBundles } from './bundle-programs.ts'
 import { readContents, sourcesDigest, writeContents } from './contents.ts'
 import { buildNativePrograms } from './native-programs.ts'
 import { runsHere } from './runs-here.ts'
@@ -80,6 +80,7 @@ async function fill(fresh: string, bundled: readonly string[] | undefined): Prom
     buildNativePrograms(packageFolder, dist, without),
   ])
   if (!fits || !hasPage) throw new Error('the sources could not be bundled')
+  compileBundles(dist)
   if (bundled === undefined) writeContents(packageFolder, dist)
   if (!runsHere(join(dist, 'launcher'))) rmSync(join(dist, 'launcher'), { force: true })
 }

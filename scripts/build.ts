@@ -1,7 +1,7 @@
 import { globSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { bundlePage } from './bundle-page.ts'
-import { bundlePrograms } from './bundle-programs.ts'
+import { bundlePrograms, compileBundles } from './bundle-programs.ts'
 import { writeContents } from './contents.ts'
 import { writeManPages } from './manual/man-pages.ts'
 import { buildNativePrograms } from './native-programs.ts'
@@ -25,6 +25,7 @@ try {
     buildNativePrograms(PACKAGE, FRESH, say),
   ])
   writeManPages(join(FRESH, 'man'))
+  if (bundled) compileBundles(FRESH)
   if (bundled && hasPage) writeContents(PACKAGE, FRESH)
   else process.exitCode = 1
   install()

@@ -1,12 +1,18 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { basename, join } from 'node:path'
-import type { Plugin } from 'esbuild'
+import type { BuildOptions, Plugin } from 'esbuild'
+import { writeBytecode } from '../src/cli/bytecode.ts'
+import { HEAP_FLAGS } from '../src/cli/package-folder.ts'
 
 /** Entry points of what people and builds start. */
 const PROGRAMS = ['src/cli/hg.ts', 'src/cli/hgbuild.ts', 'src/launcher/launcher.ts']
-/** Loaded before `hg` and `hgbuild`. */
-const CODE_CACHE = 'src/cli/code-cache.ts'
+/** Picks and loads a bundle of `hg` or `hgbuild`. */
+const LOADER = 'src/cli/load-program.ts'
+/** What builds wait for. They are CommonJS, because Node can run only scripts from saved bytecode. */
+const SCRIPTS = ['src/cli/hgbuild.ts', 'src/cli/hg-node.ts', 'src/cli/hg-ci.ts']
+/** Large packages that a node needs only for HTTP requests. Each is a file of its own. */
+const LATE_PACKAGES = ['fastify', 'prom-client']
 /** Started by bin/build-copy.js. */
 const BUILDER = 'scripts/build-copy.ts'
 /** Started by src/cache/remote/s3-bucket.ts. */
@@ -22,11 +28,17 @@ const UNICODE_WIDTH = 'src/cli/terminal/unicode-width.ts'
  * False when the sources do not fit together; what is wrong has then been said on stderr.
  */
 export async function bundlePrograms(packageFolder: string, folder: string): Promise<boolean> {
-  const bundled = Promise.all(
-    [...PROGRAMS, CODE_CACHE, BUILDER, S3_THREAD, SCAN_THREAD, UNICODE_WIDTH].map((program) =>
-      bundle(packageFolder, program, folder),
-    ),
-  )
+  const entryPoints = new Set([
+    ...PROGRAMS,
+    ...SCRIPTS,
+    ...LATE_PACKAGES,
+    LOADER,
+    BUILDER,
+    S3_THREAD,
+    SCAN_THREAD,
+    UNICODE_WIDTH,
+  ])
+  const bundled = Promise.all([...entryPoints].map((program) => bundle(packageFolder, program, folder)))
   const fits = await bundled.then(
     () => true,
     () => false, // esbuild has said why.
@@ -34,6 +46,11 @@ export async function bundlePrograms(packageFolder: string, folder: string): Pro
   if (!fits) return false
   for (const program of PROGRAMS) writeFileSync(join(folder, `${nameOf(program)}.js`), gate(nameOf(program)))
   return true
+}
+
+/** Compiles the bundles in `folder` that builds wait for. Only the running version of Node can use the result. */
+export function compileBundles(folder: string): void {
+  for (const script of SCRIPTS) writeBytecode(join(folder, 'pieces', `${nameOf(script)}.cjs`))
 }
 
 async function bundle(packageFolder: string, program: string, folder: string): Promise<void> {
@@ -44,16 +61,22 @@ async function bundle(packageFolder: string, program: string, folder: string): P
     outdir: folder,
     chunkNames: 'pieces/[name]-[hash]',
     bundle: true,
-    external: ['esbuild'],
-    plugins: program.startsWith('src/cli/') || program === S3_THREAD ? [BUILTINS_BY_REQUIRE, LAZY_NORMALIZER] : [],
-    splitting: nameOf(program) === 'hg',
-    format: 'esm',
     platform: 'node',
     target: 'node22',
     sourcemap: 'linked',
-    banner: { js: REQUIRE },
     logLevel: 'warning',
+    ...([...SCRIPTS, ...LATE_PACKAGES].includes(program) ? SCRIPT_OPTIONS : moduleOptions(program)),
   })
+}
+
+function moduleOptions(program: string): BuildOptions {
+  return {
+    format: 'esm',
+    external: ['esbuild', '../nodes/start-node.ts'], // Only the bundle of hg-node.ts runs a node.
+    plugins: program.startsWith('src/cli/') || program === S3_THREAD ? [BUILTINS_BY_REQUIRE, LAZY_NORMALIZER] : [],
+    splitting: nameOf(program) === 'hg',
+    banner: { js: REQUIRE },
+  }
 }
 
 /**
@@ -91,6 +114,41 @@ const LAZY_NORMALIZER: Plugin = {
   },
 }
 
+/** libp2p sorts a peer's addresses and protocols only to compare them. The first `localeCompare` takes 20 ms to load its tables. */
+const PLAIN_SORTING: Plugin = {
+  name: 'plain-sorting',
+  setup(build) {
+    build.onLoad({ filter: /peer-store.dist.src.utils.(?:to-peer-pb|dedupe-addresses)\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replace(
+        /return (\S+)\.localeCompare\((\S+)\);/g,
+        'return ($1 > $2) - ($1 < $2);',
+      ),
+    }))
+  },
+}
+
+const SEPARATE_PACKAGES: Plugin = {
+  name: 'separate-packages',
+  setup(build) {
+    build.onResolve({ filter: new RegExp(`^(?:${LATE_PACKAGES.join('|')})$`) }, ({ path, kind }) =>
+      kind === 'import-statement' ? { path: `./${path}.cjs`, external: true } : undefined,
+    )
+  },
+}
+
+const SCRIPT_OPTIONS: BuildOptions = {
+  format: 'cjs',
+  outExtension: { '.js': '.cjs' },
+  plugins: [LAZY_NORMALIZER, PLAIN_SORTING, SEPARATE_PACKAGES],
+  minifyWhitespace: true, // The source stays in memory.
+  lineLimit: 200,
+  supported: { 'dynamic-import': false },
+  define: { 'import.meta': '__meta' },
+  banner: {
+    js: `'use strict'; const __meta = { filename: __filename, dirname: __dirname, url: require('node:url').pathToFileURL(__filename).href };`,
+  },
+}
+
 function nameOf(program: string): string {
   return basename(program, '.ts')
 }
@@ -104,17 +162,23 @@ const REQUIRE = `import { createRequire as requireFor } from 'node:module'; cons
  */
 function gate(name: string): string {
   const called = name === 'launcher' ? 'hgbuild' : name
-  const load = `import('./pieces/${name}.js')`
-  const loadCached = `import('./pieces/code-cache.js').then(function (cache) { cache.enableCodeCache(); return ${load} })`
+  const load =
+    name === 'launcher'
+      ? `import('./pieces/launcher.js')`
+      : `import('./pieces/load-program.js').then(function (loader) { return loader.loadProgram('${name}') })`
   return `var version = process.versions.node.split('.').map(Number)
 if (version[0] > 22 || (version[0] === 22 && version[1] >= 15)) {
-  ${name === 'launcher' ? load : loadCached}
+  ${name === 'hg' ? RESET_HEAP_FLAGS : ''}${load}
 } else {
   process.stderr.write('${called}: needs Node 22.15 or newer; this is v' + process.versions.node + '. The prebuilt packages include Node: see docs/usage.md\\n')
   process.exitCode = 1
 ${called === 'hgbuild' ? RUN_PLAINLY : ''}}
 `
 }
+
+/** V8 has sized its heap by now. While any flag differs from its default, it rejects all bytecode, even Node's own. */
+const RESET_HEAP_FLAGS = `if (process.execArgv.indexOf('${HEAP_FLAGS[0]}') >= 0) process.getBuiltinModule('node:v8').setFlagsFromString('${HEAP_FLAGS.join(' ').replace(/=\d+/g, '=0')}')
+  `
 
 /** `--trace` alone has a value. The guard keeps launchers that may still stand in PATH from asking for the mesh. */
 const RUN_PLAINLY = `

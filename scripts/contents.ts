@@ -25,7 +25,7 @@ const DIGEST_DIGITS = 16
 
 /** Writes down what was bundled to `folder`. */
 export function writeContents(packageFolder: string, folder: string): void {
-  const bundled = globSync('**/*.{js,html,css}', { cwd: folder }).sort()
+  const bundled = globSync('**/*.{js,cjs,html,css}', { cwd: folder }).sort()
   const files = [...bundled.map((file) => join(folder, file)), ...sourcesOf(packageFolder, '{c,h}')]
   writeFileSync(join(folder, CONTENTS), `${[digestOf(files), ...bundled].join('\n')}\n`)
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { chmodSync, cpSync, globSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { MANUAL_FILES, readContents } from '../contents.ts'
@@ -25,6 +26,8 @@ export async function fillPackage(source: string, folder: string, target: Packag
   const place = join(folder, 'node_modules/node')
   cpSync(join(unpacked, 'bin', node), join(place, 'bin', node))
   chmodSync(join(place, 'bin', node), 0o755)
+  if (target.node.name.endsWith(`-${process.platform}-${process.arch}`))
+    compileBundlesWith(join(place, 'bin', node), dist)
   const licensed = target.nodeLicence ? unpackedPackage(target.nodeLicence, 'LICENSE') : unpacked
   cpSync(join(licensed, 'LICENSE'), join(place, 'LICENSE'))
   if (isWindows)
@@ -38,4 +41,10 @@ export async function fillPackage(source: string, folder: string, target: Packag
     // `man` looks in share/man beside each directory of PATH.
     cpSync(join(source, 'dist/man'), join(folder, 'share/man/man1'), { recursive: true })
   }
+}
+
+/** Only the package's own Node can write its bytecode. A package for another platform uses Node's compile cache instead. */
+function compileBundlesWith(node: string, dist: string): void {
+  const program = 'import(process.argv[1]).then(({ compileBundles }) => compileBundles(process.argv[2]))'
+  execFileSync(node, ['--eval', program, import.meta.resolve('../bundle-programs.ts'), dist])
 }

@@ -7,7 +7,7 @@ import { replaceArchive } from './archive-file.ts'
 import type { Cache } from './cache.ts'
 import type { ActionKey } from './digest.ts'
 import { MANIFEST_MAX_BYTES } from './manifests.ts'
-import { mayReplicate, openEntry, storeEntry } from './mesh/cache-entry.ts'
+import { mayReplicate, openEntry, storeEntry, totalBytes } from './mesh/cache-entry.ts'
 import {
   decodePortableEntry,
   type EntryChecks,
@@ -25,6 +25,10 @@ import { bytesOnDisk } from './store/cache-file.ts'
 const TITLE = 'hybridgrid cache archive '
 const HEADER = Buffer.from(`${TITLE}1\n`)
 const CHECKSUM_BYTES = 32
+const READ_BYTES = 1024 * 1024
+/** The entries of a batch are in memory together, and are compressed or verified on all cores. */
+const BATCH_ENTRIES = 32
+const BATCH_BYTES = 8 * 1024 * 1024
 
 export interface ArchiveComponents extends EntryChecks {
   readonly cache: Pick<Cache, 'results' | 'blobs' | 'list' | 'imports' | 'whenLoaded'>
@@ -82,6 +86,11 @@ async function exportArchive(
   const checksum = createHash('sha256')
   const counts = { results: 0, bytes: 0, skipped: {} }
   let kept: ArchiveCounts | undefined
+  const encode = async ([key, result]: readonly [ActionKey, ActionResult]) => {
+    if (marked.has(key) || !mayReplicate(result) || !rules.allows(key, result)) return undefined
+    const cacheEntry = await openEntry(cache, result)
+    return cacheEntry && encodePortableEntry(meshKey, key, cacheEntry)
+  }
   const fill = async (handle: FileHandle) => {
     const write = async (bytes: Uint8Array) => {
       checksum.update(bytes)
@@ -89,16 +98,12 @@ async function exportArchive(
       await handle.writeFile(bytes)
     }
     await write(HEADER)
-    for await (const [key, result] of task === 'export-used'
-      ? usedSince(cache, cache.imports.of([file, cwd]))
-      : cache.list()) {
-      if (marked.has(key)) continue
+    const listed = task === 'export-used' ? usedSince(cache, cache.imports.of([file, cwd])) : cache.list()
+    for await (const batch of inBatches(listed, ([, result]) => totalBytes(result))) {
       signal.throwIfAborted()
-      const cacheEntry = mayReplicate(result) && rules.allows(key, result) ? await openEntry(cache, result) : undefined
-      const entry = cacheEntry && (await encodePortableEntry(meshKey, key, cacheEntry))
-      if (entry === undefined) continue
-      await write(Buffer.concat([encodeLength(entry.length), entry]))
-      counts.results += 1
+      const entries = (await Promise.all(batch.map(encode))).filter((entry) => entry !== undefined)
+      await write(Buffer.concat(entries.flatMap((entry) => [encodeLength(entry.length), entry])))
+      counts.results += entries.length
     }
     await write(encodeLength(0))
     await write(checksum.copy().digest())
@@ -174,13 +179,15 @@ async function importArchive(
     await cache.whenLoaded()
     const skipped: Record<string, number> = {}
     let results = 0
-    for await (const entry of entriesIn(handle, file, signal)) {
+    const bytesOf = ({ result, packedOutputs }: PortableEntry) => totalBytes(result) + packedOutputs.length
+    const store = async (entry: PortableEntry) => {
       const verified = await verifyPortableEntry(components, entry)
       const isStored = typeof verified !== 'string' && (await storeEntry(cache, entry.key, verified))
       const why = typeof verified === 'string' ? verified : 'unwritten'
       if (isStored) results += 1
       else skipped[why] = (skipped[why] ?? 0) + 1
     }
+    for await (const batch of inBatches(entriesIn(handle, file, signal), bytesOf)) await Promise.all(batch.map(store))
     await cache.imports.note([file, cwd])
     return { results, bytes: stats.size, skipped }
   } catch (error) {
@@ -211,11 +218,17 @@ async function* entriesIn(handle: FileHandle, file: string, signal: AbortSignal)
   const damaged = (how: string) => refusal(`${file} is damaged: ${how}`, 'export it again')
   const checksum = createHash('sha256')
   let position = 0
+  let unread = Buffer.alloc(0)
   const readUpTo = async (length: number) => {
-    const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(length), 0, length, position)
-    position += bytesRead
-    checksum.update(buffer.subarray(0, bytesRead))
-    return buffer.subarray(0, bytesRead)
+    if (unread.length < length) {
+      const buffer = Buffer.allocUnsafe(Math.max(length, READ_BYTES))
+      unread = buffer.subarray(0, (await handle.read({ buffer, position })).bytesRead)
+    }
+    const bytes = Buffer.from(unread.subarray(0, length)) // A stored result must not keep the whole buffer alive.
+    unread = unread.subarray(bytes.length)
+    position += bytes.length
+    checksum.update(bytes)
+    return bytes
   }
   const read = async (length: number) => {
     const bytes = await readUpTo(length)
@@ -240,6 +253,21 @@ async function* entriesIn(handle: FileHandle, file: string, signal: AbortSignal)
   }
   const expected = checksum.copy().digest()
   if (!expected.equals(await readUpTo(CHECKSUM_BYTES + 1))) throw damaged('its checksum is wrong')
+}
+
+async function* inBatches<T>(
+  entries: AsyncIterable<T> | Iterable<T>,
+  bytesOf: (entry: T) => number,
+): AsyncIterable<readonly T[]> {
+  const batch: T[] = []
+  let bytes = 0
+  for await (const entry of entries) {
+    bytes += bytesOf(entry)
+    if (batch.push(entry) < BATCH_ENTRIES && bytes < BATCH_BYTES) continue
+    yield batch.splice(0)
+    bytes = 0
+  }
+  if (batch.length > 0) yield batch
 }
 
 function encodeLength(length: number): Uint8Array {

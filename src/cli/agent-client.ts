@@ -40,6 +40,14 @@ export function agentOf(stateDirectory: string, clock: Clock): AskAgent {
   }
 }
 
+/** Twenty compilers take about five seconds. After this time, a command shows those that are known. */
+const IDENTIFY_MAX_MS = 30_000
+
+/** Waits until the node has also identified the compilers that no build has used. Never rejects. */
+export async function identifyCompilers(ask: AskAgent): Promise<void> {
+  await ask('identify-compilers', isAnything, undefined, IDENTIFY_MAX_MS).catch(() => undefined) // The next query says why.
+}
+
 /**
  * Keeps a connection open while a build runs, so that the node learns at once if this process is killed. Resolves to a
  * function that closes it. Never rejects.

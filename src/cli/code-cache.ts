@@ -32,11 +32,15 @@ export function trustedCodeCache(env: NodeJS.ProcessEnv): string | undefined {
   })
 }
 
-/** Creates the cache for later commands, and removes old entries. Errors are ignored, since the cache is optional. */
-export function prepareCodeCache(env: NodeJS.ProcessEnv, wallTime: number): void {
+/** Creates the cache for later commands. Errors are ignored, since the cache is optional. */
+export function prepareCodeCache(env: NodeJS.ProcessEnv): void {
   const directory = cacheDirectory(env)
   if (directory === undefined) return
   ifThere(() => mayCreate(directory) && makeFolder(directory, 0o700))
+}
+
+/** Removes old entries. Errors are ignored. */
+export function pruneCodeCache(env: NodeJS.ProcessEnv, wallTime: number): void {
   const trusted = trustedCodeCache(env)
   if (trusted === undefined) return
   for (const entry of pathsIn(trusted).flatMap(pathsIn))

@@ -30,13 +30,6 @@ const ignored = state?.ignored ?? []
 ignoreSignals(ignored)
 const descriptors = state?.descriptors ?? descriptorsToPass(openDescriptors(), env.MAKEFLAGS ?? '') // Before we open any.
 const cwd = currentFolder()
-const stateDirectory = await chooseStateDirectory({
-  platform: process.platform,
-  env,
-  cwd,
-  clock: systemClock,
-  startsNode: true,
-})
 
 /**
  * Writes to stdout or stderr. Avoids `process.stderr`, which would make a pipe shared with the build non-blocking.
@@ -85,34 +78,47 @@ const writeMessage = naming(
   (text) => write(2, printableLines(text)),
 )
 
-const launcher = launcherProgram()
-const ending = await runHgbuild(
-  {
-    clock: systemClock,
-    random: systemRandom,
-    ask: agentOf(stateDirectory, systemClock),
-    holdBuild: (build) => holdBuild(stateDirectory, build),
-    terminal: { out: (text) => write(1, printableLines(text)), err: writeMessage },
-    compilers: new CompilersFolder({ clock: systemClock, random: systemRandom }, { stateDirectory, launcher }),
-    compileAtPeers: (call) => compileAtPeers(systemClock, call),
-    run: (given) => {
-      const command = { ...given, descriptors, ignored }
-      return runCommand(state && launcher?.kind === 'native' ? inProcessState(state, launcher.file, command) : command)
-    },
-  },
-  {
-    argv: process.argv.slice(2),
+async function main(): Promise<void> {
+  const stateDirectory = await chooseStateDirectory({
+    platform: process.platform,
     env,
     cwd,
-    stateDirectory,
-    launcher,
-    version: packageVersion,
-    arch: process.arch,
-    outputOf,
-    links: (compiler) => linksPrograms(compiler, env),
-    madeByPeers: env[MADE_BY_PEERS],
-    stderrIsTerminal: isatty(2),
-    screen: isatty(1) && isatty(2) && env.TERM !== undefined && env.TERM !== 'dumb' ? screen : undefined,
-  },
-)
-endAs(ending)
+    clock: systemClock,
+    startsNode: true,
+  })
+  const launcher = launcherProgram()
+  const ending = await runHgbuild(
+    {
+      clock: systemClock,
+      random: systemRandom,
+      ask: agentOf(stateDirectory, systemClock),
+      holdBuild: (build) => holdBuild(stateDirectory, build),
+      terminal: { out: (text) => write(1, printableLines(text)), err: writeMessage },
+      compilers: new CompilersFolder({ clock: systemClock, random: systemRandom }, { stateDirectory, launcher }),
+      compileAtPeers: (call) => compileAtPeers(systemClock, call),
+      run: (given) => {
+        const command = { ...given, descriptors, ignored }
+        return runCommand(
+          state && launcher?.kind === 'native' ? inProcessState(state, launcher.file, command) : command,
+        )
+      },
+    },
+    {
+      argv: process.argv.slice(2),
+      env,
+      cwd,
+      stateDirectory,
+      launcher,
+      version: packageVersion,
+      arch: process.arch,
+      outputOf,
+      links: (compiler) => linksPrograms(compiler, env),
+      madeByPeers: env[MADE_BY_PEERS],
+      stderrIsTerminal: isatty(2),
+      screen: isatty(1) && isatty(2) && env.TERM !== undefined && env.TERM !== 'dumb' ? screen : undefined,
+    },
+  )
+  endAs(ending)
+}
+
+void main()

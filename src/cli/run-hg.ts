@@ -1,8 +1,7 @@
 import { resolve } from 'node:path'
 import { isNodeStatus } from '../status/snapshot.ts'
-import type { Context } from './command.ts'
+import type { CommandSections, Context } from './command.ts'
 import { type CommandName, namingTerminal } from './command-name.ts'
-import { COMMANDS, SECTIONS } from './commands.ts'
 import { EXIT, type ExitCode, printError } from './exit-codes.ts'
 import { commandHelp, commandList, groupHelp, mainHelp } from './help.ts'
 import { olderNodeNotice } from './nodes/older-node.ts'
@@ -11,11 +10,13 @@ import { findCommand, parseCall } from './parse-command.ts'
 
 /** Runs one command of `hg`, whose messages call it `name()`. Never rejects. */
 export async function runHg(
+  sections: CommandSections,
   argv: readonly string[],
   context: Context,
   name: () => CommandName = () => 'hg',
 ): Promise<ExitCode> {
   const terminal = namingTerminal(context.terminal, name, ['err'])
+  const commands = Object.values(sections).flat()
   try {
     if (['--version', '-V', 'version'].includes(argv[0] ?? '')) {
       terminal.out(`${packageVersion}\n`)
@@ -23,16 +24,16 @@ export async function runHg(
     }
     const asksForHelp = argv[0] === 'help'
     if (asksForHelp && argv[1] === 'all') {
-      terminal.out(commandList(SECTIONS, name()))
+      terminal.out(commandList(sections, name()))
       return EXIT.ok
     }
-    const found = findCommand(COMMANDS, asksForHelp ? argv.slice(1) : argv)
+    const found = findCommand(commands, asksForHelp ? argv.slice(1) : argv)
     if ('group' in found) {
       const asked = asksForHelp || argv.slice(found.group.length).some((word) => word === '--help' || word === '-h')
       const help =
         found.group.length === 0
-          ? mainHelp(SECTIONS, name(), resolve(installedFolder(context), 'docs'))
-          : groupHelp(COMMANDS, found.group, name())
+          ? mainHelp(sections, name(), resolve(installedFolder(context), 'docs'))
+          : groupHelp(commands, found.group, name())
       terminal[asked ? 'out' : 'err'](help)
       return asked ? EXIT.ok : EXIT.usage
     }

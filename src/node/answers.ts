@@ -26,6 +26,7 @@ import type { ToolClient } from '../tools/definition.ts'
 
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { AheadPart } from './make-ahead.ts'
+import type { Compilers } from './make-compilers.ts'
 import { networkAnswers } from './networks/network-answers.ts'
 import type { NetworkTrust } from './networks/network-trust.ts'
 
@@ -49,7 +50,7 @@ export interface AnswersComponents {
   readonly activity: Pick<MeshActivity, 'since'>
   readonly loadInterest: Pick<LoadInterest, 'freshLoads' | 'renew'>
   readonly cache: CacheMaintenance
-  readonly toolchains: { unidentified(): UnidentifiedList }
+  readonly toolchains: { unidentified(): UnidentifiedList } & Pick<Compilers, 'noteInterest' | 'identifyAll'>
   /** Undefined if ahead-of-time compilation is off. */
   readonly ahead: AheadPart | undefined
   readonly speculator?:
@@ -109,6 +110,7 @@ export function answers({
     [
       'peers',
       async () => {
+        toolchains.noteInterest()
         await loadInterest.freshLoads()
         return workerList(mesh())
       },
@@ -187,6 +189,7 @@ export function answers({
     ['can-read', async (args) => ({ refused: await directoryRefusal(clock, text(args, 'directory') ?? '') })],
     ['ahead', () => aheadStatus(ahead)],
     ['ahead-words', (args) => ahead?.news.since(wholeNumber(args, 'after'), NEWS_WAIT_MS) ?? null],
+    ['identify-compilers', () => toolchains.identifyAll().then(() => ({}))],
     ['unidentified-compilers', () => toolchains.unidentified()],
     ['show-hint', hintsShownOnce()],
     ['cache-stats', report(() => cacheStatus(cache.stats(), jobs.totals))],

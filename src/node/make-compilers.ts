@@ -1,6 +1,8 @@
-import { join } from 'node:path'
+import { delimiter, isAbsolute, join } from 'node:path'
 import { pause } from '../base/async/repeat.ts'
 import { TOOLCHAIN_IDLE_WAIT_MAX_MS } from '../base/limits/limits.ts'
+import { LIKELY_COMPILER, STARTED_BY_BUILD } from '../status/node-fit.ts'
+import { findDriver, findInPath } from '../toolchain/toolchain-driver.ts'
 import { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
 import { ToolchainWatch } from '../toolchain/toolchain-watch.ts'
 import { kindOf, TOOLS } from '../tools/registry.ts'
@@ -14,6 +16,10 @@ export interface CompilersInit extends Pick<Processes, 'queriesUntil'> {
   readonly changed: () => void
   /** Whether a build is running, locally or for a peer. */
   readonly isBusy: () => boolean
+  /** Whether a local build is under way, even if it calls no compiler just now. */
+  readonly isBuilding: () => boolean
+  /** Whether a peer could send this node a compile. */
+  readonly mayServePeers: () => boolean
   /** Whether peers are still joining; see gathering.ts. */
   readonly isGathering: () => boolean
 }
@@ -21,26 +27,61 @@ export interface CompilersInit extends Pick<Processes, 'queriesUntil'> {
 /** Sets up discovery and identification of the local compilers. Probes are cancelled when the node stops. */
 export function makeCompilers(
   { clock, log, stateDirectory, statTrust, table, stops, flushes }: NodeBasics,
-  { queriesUntil, changed, isBusy, isGathering }: CompilersInit,
+  { queriesUntil, changed, isBusy, isBuilding, mayServePeers, isGathering }: CompilersInit,
 ) {
   const probing = new AbortController()
   const processes = queriesUntil(probing.signal)
   const moreFolders = () => Object.values(TOOLS).flatMap(({ toolchains }) => toolchains.moreFolders?.() ?? [])
   const init = { cacheFile: join(stateDirectory, 'toolchains.json'), moreFolders }
+  // Identifying all compilers takes seconds. A node that a build has started may end with that build, as in CI.
+  let isListed = process.env[STARTED_BY_BUILD] === undefined
+  let waiting = 0
+  let hasPostponed = false
+  const wantsUnused = () => {
+    hasPostponed = !(waiting > 0 || mayServePeers() || (isListed && !isBuilding()))
+    return !hasPostponed
+  }
   const untilIdle = async (stopping: AbortSignal | undefined) => {
     if (!isBusy() && !isGathering()) return
     changed() // Announce the compilers identified so far.
     while (isGathering() && !stopping?.aborted) await pause(clock, POLL_MS, stopping)
     const latest = clock.now() + TOOLCHAIN_IDLE_WAIT_MAX_MS
-    while (isBusy() && clock.now() < latest && !stopping?.aborted) await pause(clock, POLL_MS, stopping)
+    while (isBusy() && waiting === 0 && clock.now() < latest && !stopping?.aborted)
+      await pause(clock, POLL_MS, stopping)
   }
-  const toolchains = new ToolchainRegistry({ clock, log, kindOf, processes, statTrust, table, untilIdle }, init)
+  const toolchains = new ToolchainRegistry(
+    { clock, log, kindOf, processes, statTrust, table, untilIdle, wantsUnused },
+    init,
+  )
   const watch = new ToolchainWatch({ clock, log, toolchains, changed })
-  stops.add(() => toolchains.stop())
-  flushes.add(() => watch.scanned().then(() => toolchains.flush()))
   /** Cancels all running probes. */
   const cancelProbes = () => probing.abort(new Error('the node is stopping'))
-  return { processes, toolchains, watch, cancelProbes }
+  stops.add(() => toolchains.stop())
+  stops.add(cancelProbes) // The node may fail to start while it identifies a compiler.
+  /** Call this when a peer or a user looks at this node's compilers. The list is then completed in the background. */
+  const noteInterest = () => {
+    isListed = true
+    if (hasPostponed && wantsUnused()) void watch.scan()
+  }
+  /** Resolves when all compilers are identified, even during a build. */
+  const identifyAll = async () => {
+    waiting += 1
+    noteInterest()
+    await watch.scanned()
+    waiting -= 1
+  }
+  flushes.add(() => identifyAll().then(() => toolchains.flush()))
+  const likely = likelyCompiler()
+  if (likely !== undefined) void toolchains.ofProgram(likely).catch(() => undefined) // Its first call tries again.
+  return { processes, toolchains, watch, cancelProbes, noteInterest, identifyAll }
+}
+
+/** The compiler that the build which starts this node will probably call. It is hashed while the node starts. */
+function likelyCompiler(): string | undefined {
+  const name = process.env[LIKELY_COMPILER]
+  const folders = (process.env['PATH'] ?? '').split(delimiter).filter((folder) => isAbsolute(folder))
+  const path = name && findInPath(name, folders)
+  return path ? findDriver(path, folders) : undefined
 }
 
 /** How often to check whether the build has ended. */

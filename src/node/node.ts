@@ -98,13 +98,6 @@ async function startParts(
     },
   )
 
-  const inviter = await makeInviter(basics)
-  const cache = await openCache(basics)
-  const runner = await createSandboxRunner(
-    { clock, random, log },
-    { helper: sandboxHelper, workFolder: join(stateDirectory, 'work'), contentFolder: cache.blobs.folder },
-  )
-  stops.add(() => runner.stop())
   const { runInNode, queriesUntil } = makeProcesses(basics, launcher)
   const compilers = makeCompilers(basics, {
     queriesUntil,
@@ -113,8 +106,17 @@ async function startParts(
       announcer.changed()
     },
     isBusy: () => worker.running > 0 || !shared.quiet.isQuiet,
+    isBuilding: () => isBuilding(),
+    mayServePeers: () => isAvailable() && peers.alive().length > 0,
     isGathering: () => isGathering(),
   })
+  const inviter = await makeInviter(basics)
+  const cache = await openCache(basics)
+  const runner = await createSandboxRunner(
+    { clock, random, log },
+    { helper: sandboxHelper, workFolder: join(stateDirectory, 'work'), contentFolder: cache.blobs.folder },
+  )
+  stops.add(() => runner.stop())
   const trust = await startTrust(basics, starter)
   const mesh = await joinMesh(basics, inviter, trust)
   const isGathering = gatheringOf({ clock, mesh })
@@ -237,7 +239,6 @@ async function startParts(
   const activity = shareActivity(basics, { mesh, sessions, peers, jobs, history, recorder, privacy, nameOf })
   const storage = storageAnswers(basics, { ...shared, cache, jobs, meshKey: inviter.meshKey })
   const ending = Promise.withResolvers<NodeEnding>()
-  const { toolchains } = compilers
   const isUsable = (peer: KnownPeer) => !coLocated.has(peer) && !shared.provenance.distrusted.has(peer.id)
   const elsewhere: Pick<PeerTable, 'alive' | 'schedulable' | 'subscribe'> = {
     alive: () => peers.alive().filter(isUsable),
@@ -298,7 +299,7 @@ async function startParts(
         activity: activity.forUser,
         loadInterest,
         cache,
-        toolchains,
+        toolchains: { ...compilers, unidentified: () => compilers.toolchains.unidentified() },
         nameOf,
         clock,
         now: () => clock.wallTime(),
@@ -322,6 +323,7 @@ async function startParts(
   }
   const workers = () => {
     loadInterest.renew()
+    compilers.noteInterest()
     return workerList(seen())
   }
   const own = { '/status': () => meshStatus(facts(), seen()), '/workers': workers }
@@ -346,6 +348,8 @@ async function startParts(
   })
   stops.add(() => compilers.watch.stop())
   await compilers.watch.start()
+  peers.subscribe({ joined: compilers.noteInterest })
+  if (peers.alive().length > 0) compilers.noteInterest()
   await followAvailability(basics, { availability, slots, worker, offering, changed })
   stops.add(() => announcer.leave())
 

@@ -12,6 +12,8 @@ export interface ToolchainRegistryComponents {
   readonly statTrust?: StatTrust
   readonly table?: PathTable
   readonly processes?: ToolchainProcesses
+  /** Whether scans identify the compilers that no call has used. By default they do. */
+  readonly wantsUnused?: () => boolean
   /** Resolves when the machine has time for background work. */
   readonly untilIdle?: (stopping: AbortSignal | undefined) => Promise<void>
 }

@@ -44,6 +44,7 @@ export class ToolchainRegistry {
   readonly #kindOf: KindOf
   readonly #processes: ToolchainProcesses
   readonly #untilIdle: NonNullable<ToolchainRegistryComponents['untilIdle']>
+  readonly #wantsUnused: () => boolean
   readonly #table: PathTable
   readonly #statTrust: StatTrust
   readonly #contentChecks = new WeakMap<ToolchainDependencies, () => Promise<boolean>>()
@@ -55,8 +56,8 @@ export class ToolchainRegistry {
   readonly #wrappers = new Set<string>()
   readonly #originFolders = new WeakMap<ToolchainDependencies, Promise<readonly string[]>>()
   readonly #identifying = new Map<string, Identifying>()
-  /** The fingerprint of the searched directories at the last scan, and whether that scan found it changed. */
-  #searched = { contents: '', isNew: false }
+  /** The fingerprint of the searched directories at the last scan, and whether the next must search them again. */
+  #searched = { contents: '', isDue: false }
   /** The compilers that the running scan has found. */
   #discovered: readonly string[] = []
   #stopped = false
@@ -71,6 +72,7 @@ export class ToolchainRegistry {
       processes = toolchainProcesses,
       statTrust = new StatTrust({ clock }),
       table = new PathTable({ files: systemSyncFiles(statTrust), clock }),
+      wantsUnused = () => true,
       untilIdle = async () => undefined,
     }: ToolchainRegistryComponents,
     init: ToolchainRegistryInit,
@@ -80,6 +82,7 @@ export class ToolchainRegistry {
     this.#kindOf = kindOf
     this.#processes = processes
     this.#untilIdle = untilIdle
+    this.#wantsUnused = wantsUnused
     this.#statTrust = statTrust
     this.#table = table
     this.#assemblers = new StoreAssemblers(init.stores ?? STORES)
@@ -183,16 +186,18 @@ export class ToolchainRegistry {
       if (!isSame || !haveSameConfigFiles(this.#table, entry.configFolders ?? [])) await this.#identify(entry.path).soon
     }
     // After a change, the next scan searches again: a compiler may have been added just after this listing.
-    this.#discovered =
-      isNew || this.#searched.isNew ? discoverDrivers(folders, (path) => !this.#kindOf(path).findOnDemand) : []
+    const isDue = isNew || this.#searched.isDue
+    this.#searched = { contents, isDue }
+    if (!isDue || !this.#wantsUnused()) return
+    this.#discovered = discoverDrivers(folders, (path) => !this.#kindOf(path).findOnDemand)
     for (const path of this.#discovered) {
       // Each identification takes 0.1 s of CPU, which would compete with the node's first build.
       if (!this.#entries.has(path)) await this.#untilIdle(stopping)
-      if (stopping?.aborted) return
+      if (stopping?.aborted || !this.#wantsUnused()) return
       await this.ofProgram(path)
     }
     this.#discovered = []
-    this.#searched = { contents, isNew }
+    this.#searched = { contents, isDue: isNew }
   }
 
   /** Whether the call's environment selects a compiler, assembler or library that is not the identified toolchain's. */
@@ -297,11 +302,7 @@ export class ToolchainRegistry {
     return undefined
   }
 
-  #remember(
-    path: string,
-    own: FileStamp,
-    found: ToolchainDependencies & { readonly toolchain: AnyToolchain },
-  ): AnyToolchain {
+  #remember(path: string, own: FileStamp, found: Omit<KnownToolchain, 'path'>): AnyToolchain {
     const { toolchain, files, absent, fromPath, configFolders } = found
     const others = files.filter((file) => file.path !== path)
     const entry = { path, toolchain, files: [own, ...others], absent, fromPath, configFolders }

@@ -1,4 +1,5 @@
 import { pause } from '../base/async/repeat.ts'
+import { untilAborted } from '../base/async/until-aborted.ts'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../base/limits/limits.ts'
@@ -54,20 +55,27 @@ export class ToolchainWatch {
     this.#loop = undefined
   }
 
-  async #run(stopping: AbortSignal): Promise<void> {
-    const { clock, log, toolchains, changed } = this.#components
-    const stopped = new Promise<void>((resolve) => {
-      stopping.addEventListener('abort', () => resolve(), { once: true })
-    })
-    while (!stopping.aborted) {
-      const before = idsOf(toolchains.ofAllTools())
-      const looking = toolchains.look(stopping).catch((error: unknown) => {
-        log.warn('the compilers of this machine could not be listed', { why: messageOf(error) })
-      })
-      this.#scan = Promise.race([looking, stopped]) // The scan may hang on an unresponsive disk.
-      await this.#scan
+  /** Scans as soon as the running scan has ended, and resolves when that is done. */
+  scan(): Promise<void> {
+    const { log, toolchains, changed } = this.#components
+    const stopping = this.#stopping.signal
+    this.#scan = this.#scan.then(async () => {
       if (stopping.aborted) return
-      if (idsOf(toolchains.ofAllTools()) !== before) changed()
+      const before = idsOf(toolchains.ofAllTools())
+      // The scan may hang on an unresponsive disk.
+      await untilAborted(toolchains.look(stopping), stopping).catch((error: unknown) => {
+        if (!stopping.aborted) log.warn('the compilers of this machine could not be listed', { why: messageOf(error) })
+      })
+      if (!stopping.aborted && idsOf(toolchains.ofAllTools()) !== before) changed()
+    })
+    return this.#scan
+  }
+
+  async #run(stopping: AbortSignal): Promise<void> {
+    const { clock } = this.#components
+    while (!stopping.aborted) {
+      await this.scan()
+      if (stopping.aborted) return
       this.#wake = new AbortController()
       await pause(clock, TOOLCHAINS_LOOK_MIN_MS, stopping)
       const restMs = TOOLCHAINS_LOOK_MS - TOOLCHAINS_LOOK_MIN_MS

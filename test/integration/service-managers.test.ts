@@ -8,6 +8,7 @@ import { systemClock } from '../../src/base/clock.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import type { AskAgent } from '../../src/cli/agent-client.ts'
 import { serviceStorage } from '../../src/cli/commands/service.ts'
+import { SECTIONS } from '../../src/cli/commands.ts'
 import { runHg } from '../../src/cli/run-hg.ts'
 
 /** `hg` on a simulated platform, whose service manager is a shell script and where no node runs. */
@@ -32,7 +33,7 @@ function machine(t: TestContext, platform: NodeJS.Platform, manager: string, scr
     }
     const terminal = { out: say, err: say, columns: undefined }
     const context = { terminal, ask, stateDirectory: home, env, cwd: folder, clock: systemClock, random: systemRandom }
-    return { code: await runHg(words, { ...context, interrupted: new AbortController().signal }), said }
+    return { code: await runHg(SECTIONS, words, { ...context, interrupted: new AbortController().signal }), said }
   }
   const status = async () => JSON.parse((await hg('service', 'status', '--json')).said)
   return { folder, home, hg, status, questions, env }

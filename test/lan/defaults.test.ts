@@ -35,5 +35,6 @@ test('two machines with every default share a build, and cache it', { skip: labM
   assert.deepEqual([first.files, second.files], [plain.files, plain.files])
   assert.match(first.summary, /\d on h2\b/)
   assert.match(second.summary, /compiles: .*\d cached/)
+  await lab.host(1).run([...AS_TYPED, 'hg peers'])
   assert.notDeepEqual(globSync('.cache/hybridgrid/code/*/*', { cwd: lab.host(1).folder }), [], 'bytecode is kept')
 })

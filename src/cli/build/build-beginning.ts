@@ -27,6 +27,11 @@ export interface BuildBeginning {
   readonly keptLocal?: readonly string[]
 }
 
+/** The name of the compiler that a command will probably call. A C compiler shares its large files with that for C++. */
+export function likelyCompiler([program]: readonly string[], env: BuildCommand['env']): string {
+  return basename([program, env['CXX'], env['CC']].find((value = '') => isCompilerName(value)) ?? 'c++')
+}
+
 export function buildBeginning(build: string, { words, cwd, env }: BuildCommand): BuildBeginning {
   const [cc, cxx] = [env['CC'], env['CXX']].map((value = '') => (isCompilerName(value) ? basename(value) : undefined))
   const command = { command: words.join(' '), words, cwd, variables: Object.keys(env) }

@@ -1,4 +1,5 @@
-import type { Clock } from '../../base/clock.ts'
+import { type Clock, nextTurn } from '../../base/clock.ts'
+import { getOrInsert } from '../../base/collections/memoize.ts'
 import { allowsRemote, isOff, unclearRemote } from '../../base/data/switches.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Random } from '../../base/random.ts'
@@ -7,6 +8,7 @@ import { markedBuildVariables } from '../../execution/privacy/marker.ts'
 import { hasLostSettings, LOST_SETTINGS } from '../../execution/privacy/sudo.ts'
 import { looksLikeCompiler } from '../../launcher/find-compiler.ts'
 import { newerDirectoryFormat } from '../../node/settings/stored-formats.ts'
+import { LIKELY_COMPILER } from '../../status/node-fit.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
 import { MADE_BY_PEERS } from '../../toolchain/targets.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
@@ -22,7 +24,7 @@ import { isBazel } from '../wrappers/build-tools.ts'
 import { isCompilerName, isOneCompile } from '../wrappers/compiler-commands.ts'
 import type { CompilersFolder } from '../wrappers/compilers-folder.ts'
 import type { LauncherProgram } from '../wrappers/launcher-program.ts'
-import { buildBeginning } from './build-beginning.ts'
+import { buildBeginning, likelyCompiler } from './build-beginning.ts'
 import { writeRecords } from './build-records.ts'
 import { finishStorage } from './build-storage.ts'
 import { BUILD_ID_BYTES, NODE_RESTARTED, printSummary } from './build-summary.ts'
@@ -121,6 +123,7 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   const unclear = unclearRemote(Object.entries(env))
   if (unclear !== undefined) report(`compiling locally because ${unclear}`)
   if (!allowsRemote(Object.entries(env))) env = { ...env, HG_REMOTE: 'off' } // Older nodes know only this spelling.
+  const route = routing(components, init, call.command)
   const obstacle = whyNoNode(init)
   const node: BuildNode =
     obstacle !== undefined
@@ -128,7 +131,14 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
       : await nodeForBuild(components, {
           cwd: init.cwd,
           stateDirectory: init.stateDirectory,
-          env,
+          env: { ...env, [LIKELY_COMPILER]: likelyCompiler(call.command, env) },
+          meanwhile: () => {
+            if (!looksLikeCompiler(call.command[0] ?? ''))
+              attempt(
+                () => route(env),
+                () => undefined,
+              ) // The build reports it.
+          },
           version: init.version,
           waiting: () => report('waiting for the local node to start'),
         })
@@ -177,7 +187,7 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
     env = { ...env, HG_VERBOSE: '1' }
   const launcher = obstacle === undefined ? init.launcher : undefined
   const isPlain = [call.elsewhere, call.tools, notice, unsafe, unclear, invalid].every((each) => each === undefined)
-  const placed = { ...init, env, launcher, calledWith: isPlain ? init.env : undefined }
+  const placed = { ...init, env, launcher, route, calledWith: isPlain ? init.env : undefined }
   const ending = await runPlaced(components, placed, call.command, node, report)
   if (ending.kind === 'not-run')
     terminal.err(`hgbuild: ${call.command[0]}: ${ending.why}\n${commandHint(call.command)}`)
@@ -195,8 +205,22 @@ function whyNoNode({ launcher, env, stateDirectory }: HgbuildInit): string | und
 }
 
 interface PlacedInit extends HgbuildInit {
+  readonly route: ReturnType<typeof routing>
   /** The environment before our options changed it; undefined if the node must not remember this build. */
   readonly calledWith: HgbuildInit['env'] | undefined
+}
+
+/** Returns a function that sets up a build's wrappers. It repeats that only if the environment has changed. */
+function routing({ clock, random, compilers }: HgbuildComponents, init: HgbuildInit, words: readonly string[]) {
+  const { stateDirectory, cwd } = init
+  const native = init.launcher?.kind === 'native' && process.platform !== 'win32'
+  const known = new Map<HgbuildInit['env'], RoutedBuild & { readonly build: string; readonly routedAt: number }>()
+  return (env: HgbuildInit['env']) =>
+    getOrInsert(known, env, () => {
+      const build = env.HG_BUILD ?? random.hex(BUILD_ID_BYTES)
+      const routed = routedBuild(compilers, { words, env }, { stateDirectory, build, cwd, native })
+      return { ...routed, build, routedAt: clock.wallTime() }
+    })
 }
 
 function formatAssignments(tools: Readonly<Record<string, string>>): string {
@@ -249,13 +273,11 @@ async function runBuild(
   node: EnsuredNode,
   report: (line: string) => void,
 ): Promise<Ending> {
-  const { clock, random, compilers, run, ask } = components
-  const { stateDirectory, env, cwd } = init
+  const { clock, run, ask } = components
+  const { env, cwd } = init
   const outer = env.HG_BUILD
-  const build = outer ?? random.hex(BUILD_ID_BYTES)
-  const native = init.launcher?.kind === 'native' && process.platform !== 'win32'
   const routed = attempt(
-    () => routedBuild(compilers, { words: command, env }, { stateDirectory, build, cwd, native }),
+    () => init.route(env),
     (why) => {
       if (node.kind !== 'none') report(`compiling locally because the compiler wrappers could not be set up: ${why}`)
     },
@@ -263,6 +285,7 @@ async function runBuild(
   const begun = clock.now()
   const begunAt = clock.wallTime()
   if (routed === undefined) return run({ words: command, env })
+  const { build, routedAt } = routed
   const inner = outer !== undefined || node.kind === 'none'
   const announcing = inner
     ? undefined
@@ -276,8 +299,9 @@ async function runBuild(
   const isShown = !inner && init.screen !== undefined && showsProgress(command, env)
   const line = isShown ? new ProgressLine(init.screen) : undefined
   const ended = line === undefined ? work() : withProgress({ ask, clock, line }, build, work)
+  await Promise.race([ended, nextTurn()]) // The command starts first.
   // The launcher ends a remembered build with its summary, which a single compile must not print in a script.
-  if (!inner && !isOneCompile(command)) remember(ask, init, routed, begunAt)
+  if (!inner && !isOneCompile(command)) remember(ask, init, routed, routedAt)
   const ending = await ended
   if (inner) return ending // An outer hgbuild prints the summary.
   const release = await held

@@ -12,6 +12,7 @@ import {
 } from '../../status/toolchain-listing.ts'
 import { readToolchainCache } from '../../toolchain/toolchain-cache.ts'
 import { areUnchanged } from '../../toolchain/toolchain-files.ts'
+import { identifyCompilers } from '../agent-client.ts'
 import { type Command, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'
@@ -47,6 +48,7 @@ export async function toolchainListing(
   context: Pick<Context, 'ask' | 'stateDirectory' | 'env' | 'cwd'>,
 ): Promise<ToolchainListing> {
   const { ask, stateDirectory } = context
+  await identifyCompilers(ask)
   const answer = await ask('toolchains', isToolchainListing)
   if (answer !== undefined) return answer
   refuseNewerFormat(newerDirectoryFormat(stateDirectory))

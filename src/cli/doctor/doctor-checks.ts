@@ -18,6 +18,7 @@ import { isNodeStatus, isWorkerList } from '../../status/snapshot.ts'
 import { isFaultyList } from '../../status/verification.ts'
 import type { ToolCheck } from '../../tools/definition.ts'
 import { TOOLS } from '../../tools/registry.ts'
+import { identifyCompilers } from '../agent-client.ts'
 import { checkCompatible } from '../cc/compatible-check.ts'
 import { checkScanner } from '../cc/scanner-check.ts'
 import { hgPrograms, programsNamed } from '../command-name.ts'
@@ -91,6 +92,7 @@ async function checkCompiler({ env, ask }: CheckContext): Promise<Diagnosis> {
   for (const name of ['cc', 'gcc', 'clang']) {
     const version = await firstLineOf(name, ['--version'], env)
     if (version === undefined) continue
+    await identifyCompilers(ask)
     // Version 0.1 lacks this query.
     const [trouble, ...others] = (await ask('unidentified-compilers', isUnidentifiedList).catch(() => undefined)) ?? []
     if (trouble === undefined) return ok(`${name} is ${version}`)

@@ -24,11 +24,13 @@ export interface DetachInit {
   readonly flags: readonly string[]
   /** Called once if the node takes unusually long to start. */
   readonly waiting: (pid: number) => void
+  /** Called once the node's process exists, for work that need not wait until it is ready. */
+  readonly meanwhile?: () => void
 }
 
 /** When to report a slow start. A Raspberry Pi takes about 5 s. */
 const REPORT_AFTER_MS = 5_000
-const POLL_MS = 50
+const POLL_MS = 15
 /** How many log lines to show for a node that failed to start. */
 const TAIL_LINES = 10
 
@@ -57,6 +59,7 @@ export async function startDetached(
     isReported = true
   }
   try {
+    init.meanwhile?.()
     return await untilReady(components, child.pid, onPoll, signal)
   } finally {
     child.unref()

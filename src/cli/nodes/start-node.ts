@@ -17,7 +17,7 @@ import type { RunningNode } from '../../node/running-node.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { KnownBuilds } from '../build/known-builds.ts'
-import { prepareCodeCache } from '../code-cache.ts'
+import { prepareCodeCache, pruneCodeCache } from '../code-cache.ts'
 import type { CommandCall, Context } from '../command.ts'
 import { CommandError, EXIT, type ExitCode } from '../exit-codes.ts'
 import { followFile, launcherFile, packageVersion, pageFolder, sandboxFile } from '../package-folder.ts'
@@ -64,7 +64,7 @@ export async function runNode(
     ['restart', () => answerRestart({ ...context, flags, settings: () => settings, restart: replace })],
   ])
   makeStateDirectory(stateDirectory)
-  prepareCodeCache(context.env, context.clock.wallTime())
+  prepareCodeCache(context.env)
   const { openLog } = await import('../../node/logging.ts')
   const log = openLog(logFile(stateDirectory), settings.logLevel)
   // Builds on other machines depend on this process: a failed background task is logged and does not end it.
@@ -77,9 +77,7 @@ export async function runNode(
   const start = async (renewsIdentity: boolean) => {
     await refuseSecond(context)
     recordFileView(stateDirectory)
-    const { startNode } = await import('../../node/node.ts') // Lazy: libp2p takes half a second to load.
-    flushCompileCache() // The next start would reject bytecode that is saved after V8's flags have changed.
-    tuneV8() // After the import: with changed flags, V8 recompiles Node's built-in modules.
+    const { startNode } = await import('../../node/node.ts') // Lazy: `--detach` does not need it.
     const current = { ...settings }
     for (const name of LIVE_SETTINGS) Object.defineProperty(current, name, { get: () => settings[name] })
     return startNode(current, {
@@ -110,6 +108,8 @@ export async function runNode(
     }
     const temporary = temporaryFolder(stateDirectory)
     node = await withStartLock({ ...context, starts: startsNode, waiting }, stateDirectory, work, interrupted)
+    flushCompileCache() // The next start would reject bytecode that is saved after V8's flags have changed.
+    tuneV8() // Only now: with changed flags, V8 recompiles Node's built-in modules.
     terminal.err(nodeBanner(node.status(), settings, node.networks()))
     void node.rekeyed.then((peers) =>
       restartWith({ ...settings, peers: [...new Set([...settings.peers, ...peers])].slice(0, STATIC_PEERS_MAX) }),
@@ -130,6 +130,7 @@ export async function runNode(
     if (ending === 'renewed') renewsIdentity = false
   }
   await node.stop()
+  pruneCodeCache(context.env, context.clock.wallTime())
   return EXIT.ok
 }
 

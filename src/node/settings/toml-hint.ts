@@ -1,4 +1,4 @@
-const QUOTES = /^["'‘’“”„]|["'‘’“”„]$/g
+const QUOTES = /^["'\u2018\u2019\u201c-\u201e]|["'\u2018\u2019\u201c-\u201e]$/g
 
 /** Suggests a fix for common TOML mistakes: missing or typographic quotes, backslashes, `:` for `=`. */
 export function tomlHint(line: string): string | undefined {

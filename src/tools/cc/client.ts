@@ -42,6 +42,8 @@ export function ccClient(host: ClientHost): ToolClient {
     ],
     wrappers: new FollowedWrappers(components, { library: canFollow ? library : undefined }),
     buildBegins(beginning) {
+      // ninja runs no configure tests, so the warm-up would only compete with its first compiles.
+      if (hasCommand(beginning) && /^\S*\bninja(?: |$)/.test(beginning.command)) return
       if (process.platform !== 'win32' && namesCompilers(beginning)) void warmUp.buildBegins(beginning)
     },
     noteCall: (hello) => warmUp.noteCall(hello),
@@ -52,6 +54,7 @@ export function ccClient(host: ClientHost): ToolClient {
   }
 }
 
+const hasCommand = fields({ command: text })
 const namesTarget = fields({ target: text })
 const namesCompilers = fields({ cc: added(text), cxx: added(text) })
 

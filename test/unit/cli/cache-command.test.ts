@@ -12,6 +12,7 @@ import { type Cache, createCache } from '../../../src/cache/cache.ts'
 import { blobDigest } from '../../../src/cache/digest.ts'
 import { systemDisk } from '../../../src/cache/store/system-disk.ts'
 import type { AskAgent } from '../../../src/cli/agent-client.ts'
+import { SECTIONS } from '../../../src/cli/commands.ts'
 import { runHg } from '../../../src/cli/run-hg.ts'
 import { JobLog } from '../../../src/execution/calls/job-log.ts'
 import { answers } from '../../../src/node/answers.ts'
@@ -24,7 +25,7 @@ const unused = (): never => assert.fail('not asked for')
 /** What `hg cache` asks a node that has this cache, through JSON as over the socket. */
 function asked(cache: Cache | undefined): AskAgent {
   if (cache === undefined) return async () => undefined
-  const toolchains = { unidentified: unused }
+  const toolchains = { unidentified: unused, noteInterest: unused, identifyAll: unused }
   const neighbours = { unreached: unused, look: unused }
   const history = new History({
     clock: systemClock,
@@ -67,7 +68,7 @@ async function hgCache(home: string, cache: Cache | undefined, ...words: readonl
   const say = (text: string) => {
     said += text
   }
-  const code = await runHg(['cache', ...words], {
+  const code = await runHg(SECTIONS, ['cache', ...words], {
     terminal: { out: say, err: say, columns: undefined },
     ask: asked(cache),
     stateDirectory: home,

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { suite, type TestContext, test } from 'node:test'
-import { prepareCodeCache, trustedCodeCache } from '../../../src/cli/code-cache.ts'
+import { prepareCodeCache, pruneCodeCache, trustedCodeCache } from '../../../src/cli/code-cache.ts'
 
 function newHome(t: TestContext) {
   const HOME = realpathSync(mkdtempSync(join(tmpdir(), 'hg-code-')))
@@ -25,18 +25,18 @@ suite('the cache of bytecode', { skip: process.platform === 'win32' && 'not used
   test('is used once a node has created it, and loses its old entries', (t) => {
     const { HOME, cache } = newHome(t)
     assert.equal(trustedCodeCache({ HOME }), undefined)
-    prepareCodeCache({ HOME }, Date.now())
+    prepareCodeCache({ HOME })
     assert.equal(trustedCodeCache({ HOME }), cache)
     mkdirSync(join(cache, 'v24'))
     for (const name of ['old', 'new']) writeFileSync(join(cache, 'v24', name), '')
     utimesSync(join(cache, 'v24/old'), 0, 0)
-    prepareCodeCache({ HOME }, Date.now())
+    pruneCodeCache({ HOME }, Date.now())
     assert.deepEqual(readdirSync(join(cache, 'v24')), ['new'])
   })
 
   test('is not used if others may write to it or to a directory above it', (t) => {
     const { HOME, cache } = newHome(t)
-    prepareCodeCache({ HOME }, Date.now())
+    prepareCodeCache({ HOME })
     for (const directory of [cache, dirname(cache), HOME]) {
       chmodSync(directory, 0o770)
       assert.equal(trustedCodeCache({ HOME }), undefined, directory)
@@ -49,7 +49,7 @@ suite('the cache of bytecode', { skip: process.platform === 'win32' && 'not used
   }, (t) => {
     const { HOME, cache } = newHome(t)
     chownSync(HOME, 12345, 12345)
-    prepareCodeCache({ HOME }, Date.now())
+    prepareCodeCache({ HOME })
     assert.deepEqual(readdirSync(HOME), [])
     mkdirSync(cache, { recursive: true, mode: 0o700 })
     assert.equal(trustedCodeCache({ HOME }), undefined)

@@ -15,6 +15,7 @@ import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
 import type { CommandCall, Context } from '../../../src/cli/command.ts'
+import { SECTIONS } from '../../../src/cli/commands.ts'
 import { nodeSettings } from '../../../src/cli/nodes/node-settings.ts'
 import { settingsAnswers } from '../../../src/cli/nodes/settings-answers.ts'
 import { runHg } from '../../../src/cli/run-hg.ts'
@@ -43,7 +44,7 @@ function machine(t: TestContext, content?: string | Buffer) {
       clock: systemClock,
       terminal: { out: print, err: print },
     } as unknown as Context
-    await runHg(['config', ...line.split(' ')], context)
+    await runHg(SECTIONS, ['config', ...line.split(' ')], context)
     return printed.join('')
   }
   return { file, config, startNode, text: () => readFileSync(file, 'utf8') }

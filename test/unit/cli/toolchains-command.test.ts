@@ -6,6 +6,7 @@ import { systemRandom } from '../../../src/base/random.ts'
 import type { AskAgent } from '../../../src/cli/agent-client.ts'
 import { belongings } from '../../../src/cli/belongings.ts'
 import type { Context } from '../../../src/cli/command.ts'
+import { SECTIONS } from '../../../src/cli/commands.ts'
 import { runHg } from '../../../src/cli/run-hg.ts'
 import { toolchainAnswers } from '../../../src/node/toolchain-answers.ts'
 import type { ShippedToolchains } from '../../../src/shipping/shipped-toolchains.ts'
@@ -46,7 +47,7 @@ async function hg(rig: ShippingRig, shipped: ShippedToolchains | undefined, ...a
     random: systemRandom,
     interrupted: new AbortController().signal,
   }
-  return { code: await runHg(['toolchains', ...args], context), printed }
+  return { code: await runHg(SECTIONS, ['toolchains', ...args], context), printed }
 }
 
 test('hg toolchains lists installed and fetched compilers, and says why one cannot be sent or has no room', async (t) => {

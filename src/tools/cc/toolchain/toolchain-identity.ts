@@ -45,15 +45,16 @@ export async function identifyToolchain(
     stamp: stampFile(file),
   }))
   const absent = new Set(passed.flatMap((path) => absentPart(path) ?? []))
-  const probe = await compileProbe(components, driver)
   // Also watch files that exist but were skipped, since a change such as `chmod +x` could make the driver use them.
   const files = new Map(passed.flatMap((path) => stampFile(path) ?? []).map((stamp) => [stamp.path, stamp]))
-  const digests: string[] = []
-  for (const { name, stamp } of named) {
+  const digestLines = named.map(async ({ name, stamp }) => {
     if (stamp === undefined) throw broken(`its ${name} has disappeared`)
     files.set(stamp.path, stamp)
-    digests.push(`${name} ${await digestOfFile(components.table, stamp)}`) // Sequential: two names often lead to one file.
-  }
+    return `${name} ${await digestOfFile(components.table, stamp)}`
+  })
+  const work = [compileProbe(components, driver), ...digestLines]
+  await Promise.allSettled(work) // A failure must leave nothing running.
+  const [probe, ...digests] = await Promise.all(work)
   const lines = [
     detected.family,
     cxx ? 'c++' : 'c',

@@ -55,13 +55,13 @@ export async function findParts(
 ): Promise<ToolchainParts | undefined> {
   const { ask, pathFolders } = components
   const { driver, family, text } = report
-  const programs = await Promise.all(
-    FAMILIES[family].identity.programs.map(async (name) => {
-      const answer = (await ask(`-print-prog-name=${name}`)).stdout.trim()
-      const own = isAbsolute(answer)
-      return { name, own, file: own ? answer : findInPath(answer, pathFolders) }
-    }),
-  )
+  const programs: { name: string; own: boolean; file: string | undefined }[] = []
+  // One at a time: each concurrent query forks the node, which takes longer than the query.
+  for (const name of FAMILIES[family].identity.programs) {
+    const answer = (await ask(`-print-prog-name=${name}`)).stdout.trim()
+    const own = isAbsolute(answer)
+    programs.push({ name, own, file: own ? answer : findInPath(answer, pathFolders) })
+  }
   const files = new Map<string, string>()
   for (const { name, file } of programs) {
     if (file === undefined || stampFile(file) === undefined) continue
