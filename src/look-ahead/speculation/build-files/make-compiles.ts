@@ -110,13 +110,14 @@ export class MakeCompiles {
     const needed = [...(yield* this.#check(rule.inOrder, scope)), ...(yield* this.#visitAll(rule.inOrder, scope))]
     const own = rule.recipe.length === 0 ? [] : this.#followRecipe(target, rule, scope)
     this.#depth -= 1
-    return grouped([...needed, ...own], resolve(this.#run.cwd, target))
+    const compiles = [...needed, ...own]
+    return compiles.length < 2 ? compiles : grouped(compiles, resolve(this.#run.cwd, target))
   }
 
   #followRecipe(target: string, rule: MakeRule, outer: MakeScope): readonly ListedCompile[] {
     const { rules, expander, isUncertain } = this.#makefile
     const { prerequisites, orderOnly, stem = withSuffix(target, '') } = rule
-    const located = (name: string) => rules.located(name) ?? name
+    const located = (name: string) => (rules.searchPaths.length > 0 && rules.located(name)) || name
     const [first, source] = [prerequisites[0], prerequisites.find(isSource)].map((name) => name && located(name))
     const scope = outer.with(Object.entries({ '@': target, '<': first ?? '', '|': orderOnly.join(' '), '*': stem }))
     // An object may depend on thousands of headers, and its recipe seldom names them.

@@ -42,14 +42,22 @@ export class MakeScope {
 
   /** Sets an automatic variable whose value is worked out when it is first used. */
   setLazily(name: string, compute: () => string): void {
-    const value = lazy(compute)
-    this.own.set(name, {
-      get value() {
-        return value()
-      },
-      isRecursive: false,
-      origin: 'automatic',
-    })
+    this.own.set(name, new LazyVariable(compute))
+  }
+}
+
+/** A class, because V8 is slow to create an object literal with a getter, and each recipe has three. */
+class LazyVariable implements MakeVariable {
+  readonly isRecursive = false
+  readonly origin = 'automatic'
+  readonly #value: () => string
+
+  constructor(compute: () => string) {
+    this.#value = lazy(compute)
+  }
+
+  get value(): string {
+    return this.#value()
   }
 }
 
