@@ -1,8 +1,10 @@
 import type { SuiteDescription } from '../document/bench-document.ts'
 import type { MainSuite } from '../main-suites/main-suite.ts'
 import type { Suite } from '../suite.ts'
+import { bucketSuite } from './bucket.ts'
 import { cudaSuite } from './cuda.ts'
 import { DESK_SUITES } from './desk.ts'
+import { firstHitsSuite } from './first-hits.ts'
 import { kernelSuite } from './kernel.ts'
 import { redisSuite, serialSuite } from './main-suites.ts'
 import { memory } from './memory.ts'
@@ -27,6 +29,8 @@ export const OTHER_SUITES: readonly Suite[] = [
   noPeers,
   memory,
   worktree,
+  firstHitsSuite,
+  bucketSuite,
   packagesSuite,
   ripgrepSuite,
   cudaSuite,

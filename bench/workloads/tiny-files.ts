@@ -22,6 +22,6 @@ export function tinyFiles({ shared }: Field, count: number, name = 'tiny'): Prom
   })
 }
 
-function tinySource(name: string, index: number): string {
+export function tinySource(name: string, index: number): string {
   return `#include <stdio.h>\n\nvoid ${name}${index}(void) { printf("%d\\n", ${index}); }\n`
 }
