@@ -128,8 +128,8 @@ export const CALL_ROWS = oracleTable(`
   Emscripten's headers below the sysroot | clang | --sysroot=sdk -mllvm -disable-lsr -Xclang -iwithsysroot/compat -isystem sdk/first -include e.h -MD -c bare.c | tree | unknown-option | before: mkdir -p sdk/compat sdk/first sdk/usr/include; for d in compat first; do echo '#include_next <e.h>' >sdk/$d/e.h; done; echo 'int e;' >sdk/usr/include/e.h
   specs                                  | gcc | -specs=absent.specs -c main.c | host-specific
   specs, which clang ignores             | clang | -specs=absent.specs -c main.c | tree | host-specific
-  CMake's release options for MSVC       | clang | --target=x86_64-pc-windows-msvc -mno-incremental-linker-compatible -O3 -D_MT -Xclang --dependent-lib=msvcrt -c bare.c -o bare.obj | tree
-  CMake's debug options for MSVC         | clang | --target=x86_64-pc-windows-msvc -mno-incremental-linker-compatible -g -Xclang -gcodeview -Xclang -flto-visibility-public-std -c bare.c -o bare.obj | tree | text but debug info
+  CMake's release options for MSVC       | clang | --target=x86_64-pc-windows-msvc -mno-incremental-linker-compatible -O3 -Xclang -flto-visibility-public-std -D_MT -Xclang --dependent-lib=libcmt -c bare.c -o bare.obj | tree
+  CMake's debug options for MSVC         | clang | --target=x86_64-pc-windows-msvc -mno-incremental-linker-compatible -g -Xclang -gcodeview -Xclang -flto-visibility-public-std -c bare.c -o bare.obj | tree | recorded-command-line
   WebKit's shorter debug information     | clang | -g -mllvm -dwarf-linkage-names=Abstract -c main.c | tree | unknown-option
   specs of the link                      | gcc | -specs=link.specs -g -O2 -c main.c | tree | | before: printf '*link:\\n+ -lm\\n\\n' >link.specs
   specs with headers of their own        | gcc | -g --specs=small.specs -O2 -c main.c | tree | | before: printf '*cpp_unique_options:\\n+ -isystem sys -DSMALL\\n\\n' >small.specs

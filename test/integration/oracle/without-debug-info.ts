@@ -5,13 +5,12 @@ import { join } from 'node:path'
 
 /** An object as `strip -d` leaves it. Anything but an object comes back as it is. */
 export function withoutDebugInfo(bytes: Buffer): Buffer {
-  const isCoff = bytes.toString('hex', 0, 2) === '6486'
-  if (!isCoff && bytes.subarray(1, 4).toString('latin1') !== 'ELF') return bytes
+  if (bytes.subarray(1, 4).toString('latin1') !== 'ELF') return bytes
   const folder = mkdtempSync(join(tmpdir(), 'hg-oracle-strip-'))
   try {
     const path = join(folder, 'object')
     writeFileSync(path, bytes)
-    execFileSync('strip', ['-d', ...(isCoff ? ['--preserve-dates'] : []), path])
+    execFileSync('strip', ['-d', path])
     return readFileSync(path)
   } finally {
     rmSync(folder, { recursive: true })

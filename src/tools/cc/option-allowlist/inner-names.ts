@@ -19,7 +19,11 @@ export const FRONTEND_OPTIONS = optionTable([
   // CMake selects the runtime library and the debug format for MSVC targets with these.
   { value: 'glued', names: '--dependent-lib=', means: { stage: 'both', paths: 'none' } },
   { value: 'none', names: '-flto-visibility-public-std', means: { stage: 'both' } },
-  { value: 'none', names: '-gcodeview', means: { stage: 'both', trait: 'one-call' } },
+  {
+    value: 'none',
+    names: '-gcodeview',
+    means: { stage: 'both', trait: 'one-call', needsTree: 'recorded-command-line' },
+  },
   // A directory below the sysroot. Emscripten passes it.
   {
     value: 'glued',

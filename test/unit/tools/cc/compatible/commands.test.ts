@@ -103,7 +103,7 @@ test('targets with unknown defaults get no command', () => {
 test('a compile states its language and kind of LTO, unless it needs the identical compiler', () => {
   assert.deepEqual(compileNeeds(compile('-flto -c a.c')), { language: 'c', lto: 'full' })
   assert.deepEqual(compileNeeds(compile('-flto=thin -c a.cc')), { language: 'c++', lto: 'thin' })
-  const ofCmake = '-g -Xclang -gcodeview -Xclang -flto-visibility-public-std -Xclang --dependent-lib=libcmtd'
+  const ofCmake = '-Xclang -flto-visibility-public-std -Xclang --dependent-lib=libcmtd'
   assert.deepEqual(compileNeeds(compile(`${ofCmake} -c a.c`)), { language: 'c', lto: 'none' })
   assert.deepEqual(compileNeeds(compile('-flto -fno-lto -c a.c')), { language: 'c', lto: 'none' })
   const identicalOnly = [
