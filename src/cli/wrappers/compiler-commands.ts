@@ -1,3 +1,5 @@
+import { realpathSync } from 'node:fs'
+import { ifThere } from '../../base/files/if-there.ts'
 import { parseCompilerName } from '../../base/programs/compiler-name.ts'
 import { programName } from '../../base/programs/program-name.ts'
 import { isOtherTool } from '../../base/programs/tool-names.ts'
@@ -5,7 +7,12 @@ import { COMPILER_WRAPPERS } from '../../toolchain/compiler-wrappers.ts'
 
 /** Whether a program name or path looks like a compiler. */
 export function isCompilerName(word: string, platform: NodeJS.Platform = process.platform): boolean {
-  return parseCompilerName(programName(word, platform)) !== undefined
+  return parseCompilerName(programName(platform === 'win32' ? withLongName(word) : word, platform)) !== undefined
+}
+
+/** Expands an 8.3 name such as `CLANG_~1.EXE`, as the launcher does. */
+function withLongName(path: string): string {
+  return (/~[^\\/]*$/.test(path) && ifThere(() => realpathSync.native(path))) || path
 }
 
 /** Whether a program of this name gets a wrapper: a compiler, or the program of another tool. */

@@ -12,6 +12,7 @@
 #include "command-line.h"
 #include "drives.h"
 #include "exec.h"
+#include "short-names.h"
 #include "wide.h"
 
 static struct command_line line;
@@ -21,6 +22,13 @@ static size_t first;
 const wchar_t *raw_compiler_args(void) { return line.starts[first]; }
 const wchar_t *raw_args(void) { return line.starts[1]; }
 bool is_unambiguous_call(void) { return line.is_unambiguous; }
+
+/* The compiler's name decides how a call is served, so it is expanded. gcc still prints the name that it was called by. */
+static char *expanded_compiler(char *compiler) {
+  char *expanded = with_long_name(compiler);
+  if (expanded != compiler) spell_program_as(expanded, compiler);
+  return expanded;
+}
 
 static bool is_called(const char *name) {
   const char *own = base_name(own_path());
@@ -65,12 +73,14 @@ struct call read_windows_call(void) {
     first = 1;
     char *compiler = find_fallback_compiler(base_name(own_path()));
     if (compiler == NULL) fatal(EXIT_NOT_FOUND, NULL, "no compiler %s in PATH", base_name(own_path()));
-    return (struct call){.tool = line.args[0], .compiler = compiler, .args = line.args + 1};
+    return (struct call){.tool = with_long_name(line.args[0]), .compiler = expanded_compiler(compiler), .args = line.args + 1};
   }
   char **args = line.args + 1 + count_options(line.args + 1);
+  char *typed = *args;
+  *args = with_long_name(typed);
   if (*args == NULL || !looks_like_compiler(*args) || names_target(args)) exec_hgbuild();
   for (char **arg = line.args + 1; arg < args; arg++) set_variable(option_variable(*arg), option_value(*arg));
-  char *compiler = find_compiler(*args);
+  char *compiler = expanded_compiler(find_compiler(typed));
   if (compiler == NULL) fatal(EXIT_NOT_FOUND, NULL, "no compiler %s", *args);
   first = (size_t)(args + 1 - line.args);
   return (struct call){*args, compiler, NULL, args + 1, true, announces_place(*args), false, false};

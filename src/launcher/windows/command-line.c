@@ -92,10 +92,17 @@ static void add_argument(struct wide_buffer *wide_buffer, const char *arg) {
   free(wide_arg);
 }
 
+static const char *respelled_program, *spelling;
+
+void spell_program_as(const char *program, const char *the_spelling) {
+  respelled_program = program;
+  spelling = the_spelling;
+}
+
 wchar_t *build_command_line(char *const *args) {
   struct wide_buffer wide_buffer = {0};
   add(&wide_buffer, L'"', 1);
-  wchar_t *program = wide(args[0]);
+  wchar_t *program = wide(spelling != NULL && same_name(args[0], respelled_program) ? spelling : args[0]);
   for (const wchar_t *at = program; *at != L'\0'; at++) add(&wide_buffer, *at, 1);
   free(program);
   add(&wide_buffer, L'"', 1);

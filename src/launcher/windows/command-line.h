@@ -23,4 +23,7 @@ wchar_t *build_command_line(char *const *args);
 /* Builds a command line from a program and the verbatim rest of another line. */
 wchar_t *continued_command_line(const char *program, const wchar_t *rest);
 
+/* Has later command lines for this program begin with another name of it. */
+void spell_program_as(const char *program, const char *spelling);
+
 #endif

@@ -10,6 +10,7 @@
 #include "../text.h"
 #include "../wire.h"
 #include "../wrapper-record.h"
+#include "short-names.h"
 #include "wide.h"
 
 enum { LENGTH_BYTES = 4, MARK_BYTES = sizeof WRAPPER_MARK - 1 };
@@ -41,7 +42,7 @@ const char *own_path(void) {
     wide_path = reallocate(wide_path, size * sizeof *wide_path);
     length = GetModuleFileNameW(NULL, wide_path, size);
   } while (length == size);
-  path = narrow(wide_path, NULL);
+  path = with_long_name(narrow(wide_path, NULL));
   free(wide_path);
   return path;
 }
@@ -154,7 +155,7 @@ char *find_compiler(const char *called_as) {
   if (base_name(called_as) == called_as) return search_path(plain_name(called_as), true);
   char *path = with_extension(called_as);
   if (path == NULL) return NULL;
-  char *wrapped = wrapped_compiler(path, called_as);
+  char *wrapped = wrapped_compiler(path, with_long_name(path));
   return wrapped == NULL ? absolute(path) : wrapped;
 }
 
