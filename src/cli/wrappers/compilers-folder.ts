@@ -24,6 +24,7 @@ import { isRunByTool, WRAPPED_BUILD_TOOLS } from './build-tools.ts'
 import { isWrappedName } from './compiler-commands.ts'
 import { compilerAt, compilersToWrap } from './compilers-in-path.ts'
 import { compilersRoot, compilersRoots } from './compilers-root.ts'
+import { mirrorDataFiles } from './data-files.ts'
 import { type LauncherProgram, nodeLauncherScript } from './launcher-program.ts'
 import { isDirectory, linkSurroundings, siblingsIn } from './mirror.ts'
 import { type Preload, preloadLibrary } from './preload.ts'
@@ -189,9 +190,7 @@ export class CompilersFolder {
   }
 
   #retire(top: string, remaining: Wrappers): void {
-    const mirrored = [...remaining].flatMap(([name, [file = '']]) =>
-      dirname(nameBelow(file)) === dirname(name) ? file : [],
-    )
+    const mirrored = mirroredAmong(remaining)
     const successor = remaining.size > 0 ? this.#make(join(dirname(top), 'path'), remaining, mirrored) : undefined
     if (successor !== undefined) this.#install(join(successor, 'hgbuild'), [], [])
     const aside = `${top}.${this.#components.random.hex(6)}`
@@ -267,6 +266,9 @@ export class CompilersFolder {
       if (target === name) this.#install(file, compilers, namesOf.get(kinds.get(name)) ?? [])
       else this.#link(file, join(folder, target))
     }
+    if (process.platform !== 'win32') return
+    for (const real of new Set(mirroredAmong(wrappers).map((file) => dirname(file))))
+      mirrorDataFiles(this.#components, { top: folder, mirror: join(folder, nameBelow(real)), real })
   }
 
   #install(file: string, compilers: readonly string[], names: readonly string[]): void {
@@ -317,6 +319,11 @@ export function mirrorsIn(led: string): ReadonlyMap<string, string> {
       return isBelow(mirror, top, sep) && isAbsolute(entry) ? [[entry, mirror] as const] : []
     }),
   )
+}
+
+/** The programs whose wrappers are in the mirror of their own directory. */
+function mirroredAmong(wrappers: Wrappers): readonly string[] {
+  return [...wrappers].flatMap(([name, [file = '']]) => (dirname(nameBelow(file)) === dirname(name) ? file : []))
 }
 
 /** Makes `top/below`. It never follows a link of the mirror: a wrapper written there would replace the real compiler. */

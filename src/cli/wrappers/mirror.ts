@@ -20,7 +20,8 @@ export interface Mirror {
  * are never replaced, so the tree's directories and wrappers must be created first.
  */
 export function linkSurroundings({ top, mirror, real }: Mirror): void {
-  if (process.platform !== 'win32') linkInto(mirror, real, siblingsIn(real))
+  // On Windows, programs get wrappers, and data-files.ts mirrors the other files.
+  linkInto(mirror, real, process.platform === 'win32' ? foldersIn(real) : siblingsIn(real))
   // `/bin/..` is `/usr` to the system, and `/` to a program that normalizes paths.
   for (const start of new Set([ifThere(() => realpathSync(real)) ?? real, real])) {
     for (let [ours, theirs] = [mirror, start]; ours.length > top.length; ) {
@@ -29,7 +30,7 @@ export function linkSurroundings({ top, mirror, real }: Mirror): void {
       // The top is in PATH, and Windows lets users link only directories.
       const linksFiles = ours !== top && process.platform !== 'win32'
       if (names.length > ENTRIES_MAX) continue
-      linkInto(ours, theirs, linksFiles ? names : names.filter((name) => isDirectory(join(theirs, name))))
+      linkInto(ours, theirs, linksFiles ? names : foldersIn(theirs))
     }
   }
 }
@@ -74,6 +75,10 @@ function linkInto(mirror: string, real: string, names: readonly string[]): void 
 /** Names that begin with a dot are reserved for our own files. */
 function namesIn(folder: string): readonly string[] {
   return (ifThere(() => readdirSync(folder)) ?? []).filter((name) => !name.startsWith('.'))
+}
+
+function foldersIn(folder: string): readonly string[] {
+  return namesIn(folder).filter((name) => isDirectory(join(folder, name)))
 }
 
 export function isDirectory(path: string): boolean {

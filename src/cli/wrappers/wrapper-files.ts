@@ -124,7 +124,7 @@ export class WrapperFiles {
 }
 
 /** Windows cannot overwrite a running program, but it can be renamed and deleted after it has exited. */
-function putInPlace(program: string, file: string): void {
+export function putInPlace(program: string, file: string): void {
   try {
     renameSync(program, file)
   } catch (error) {
@@ -148,7 +148,7 @@ function isSame(program: string, file: string): boolean {
   return !hasLinks && one.size === other.size && readFileSync(program).equals(readFileSync(file))
 }
 
-function copyWithTime(from: string, to: string): void {
+export function copyWithTime(from: string, to: string): void {
   copyFileSync(from, to, constants.COPYFILE_FICLONE)
   const { atime, mtime } = statSync(from)
   utimesSync(to, atime, mtime)
@@ -175,8 +175,8 @@ function contentOf(file: string): string {
 
 const PREFIX = 'launcher-'
 const NAME = 'launcher'
-/** Directories of wrapper programs and of the libraries from preload.ts. */
-const SWEPT = /^(?:launcher|preload)-/
+/** Directories of wrapper programs, of the libraries from preload.ts, and of the copies from data-files.ts. */
+const SWEPT = /^(?:launcher|preload|copy)-/
 const STAMP_DIGITS = 16
 /** Hex digits of the digest that set the padding: a million sizes. The padding is sparse on most file systems. */
 const SIZE_DIGITS = 5

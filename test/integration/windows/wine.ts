@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import {
+  cpSync,
   existsSync,
   globSync,
   mkdirSync,
@@ -23,6 +24,8 @@ import { windowsMake } from '../../setup/windows-make.ts'
 
 const SOURCE = join(import.meta.dirname, '../../..')
 const WINE_SERVER = '/usr/lib/wine/wineserver'
+/** Only ends a command that hangs. */
+const COMMAND_MAX_MS = 1_800_000
 
 /** Why there is no Windows here; false where there is one. */
 export function windowsMissing(): string | false {
@@ -49,6 +52,16 @@ const THIS_MACHINE: WineHost = {
   spawn: startCommand,
 }
 
+export interface WindowsInit {
+  readonly host?: WineHost
+  /** The root of its MinGW. */
+  readonly gcc?: string
+  /** The unpacked package. By default, one is made. */
+  readonly program?: string
+}
+
+type Variables = Readonly<Record<string, string>>
+
 /**
  * A machine with Windows, as Wine has one: `P:` is the package for Windows, `X:` has a gcc, a make, and what tests work with. Both are
  * folders of its host.
@@ -56,6 +69,9 @@ const THIS_MACHINE: WineHost = {
 export class WindowsMachine {
   /** `X:\work`. */
   readonly work: string
+  readonly programFiles: string
+  /** The directories of PATH, to which a test may add. */
+  readonly path = ['P:\\bin', 'X:\\make', 'X:\\bin']
   readonly #host: WineHost
   readonly #folder: string
   readonly #started: Running[] = []
@@ -64,17 +80,24 @@ export class WindowsMachine {
     this.#host = host
     this.#folder = folder
     this.work = join(folder, 'x/work')
+    this.programFiles = join(folder, 'wine/drive_c/Program Files')
   }
 
-  static async make(host: WineHost = THIS_MACHINE): Promise<WindowsMachine> {
+  static async make({
+    host = THIS_MACHINE,
+    gcc = windowsCompiler(),
+    program,
+  }: WindowsInit = {}): Promise<WindowsMachine> {
     const folder = realpathSync(mkdtempSync(join(host.folder, 'hg-windows-')))
-    const gcc = windowsCompiler()
     const make = await windowsMake()
     for (const name of ['x/work', 'x/home', 'wine']) mkdirSync(join(folder, name), { recursive: true })
-    for (const part of ['bin', 'lib', 'usr']) symlinkSync(join(gcc, part), join(folder, 'x', part))
+    // hgbuild makes hard links to its DLLs, which would change the ctime of installed files.
+    cpSync(join(gcc, 'bin'), join(folder, 'x/bin'), { recursive: true, verbatimSymlinks: true })
+    for (const part of ['lib', 'usr']) symlinkSync(join(gcc, part), join(folder, 'x', part))
     symlinkSync(make, join(folder, 'x/make'))
     const target = PACKAGE_TARGETS['win-x64']
-    if (target !== undefined) await fillPackage(SOURCE, join(folder, 'p'), target)
+    if (program !== undefined) symlinkSync(program, join(folder, 'p'))
+    else if (target !== undefined) await fillPackage(SOURCE, join(folder, 'p'), target)
     const machine = new WindowsMachine(host, folder)
     // Debian's server otherwise shuts down after every command, and the next command would start while it does.
     for (const argv of [
@@ -89,9 +112,12 @@ export class WindowsMachine {
   }
 
   /** Runs a command line in `X:\work`, with the node whose state folder is `X:\home\NODE`. */
-  async run(line: string, node = 'client'): Promise<Said> {
+  async run(line: string, node = 'client', env: Variables = {}): Promise<Said> {
     const [out, err] = ['out', 'err'].map((name) => join(this.#folder, name))
-    const { exitCode } = await this.#spawn([...this.#shell(line), `${out}`, `${err}`], { env: homeOf(node) }).ended
+    const { exitCode } = await this.#spawn([...this.#shell(line), `${out}`, `${err}`], {
+      env: { ...homeOf(node), ...env },
+      timeoutMs: COMMAND_MAX_MS,
+    }).ended
     const read = (file = '') => readFileSync(file, 'utf8').replaceAll('\r\n', '\n')
     return { exitCode, stdout: read(out), stderr: read(err) }
   }
@@ -109,7 +135,7 @@ export class WindowsMachine {
   /** Starts what is to go on. */
   start(line: string, node: string): Running {
     const log = join(this.#folder, `${node}.log`)
-    const running = this.#spawn([...this.#shell(line), log, log], { env: homeOf(node), timeoutMs: 1_200_000 })
+    const running = this.#spawn([...this.#shell(line), log, log], { env: homeOf(node), timeoutMs: COMMAND_MAX_MS })
     this.#started.push(running)
     return running
   }
@@ -138,7 +164,7 @@ export class WindowsMachine {
       HOME: this.#folder,
       WINEPREFIX: join(this.#folder, 'wine'),
       WINEDEBUG: '-all',
-      WINEPATH: 'P:\\bin;X:\\make;X:\\bin',
+      WINEPATH: this.path.join(';'),
       NODE_SKIP_PLATFORM_CHECK: '1', // Wine says that it is an old Windows.
       ...options.env,
     }
@@ -152,6 +178,6 @@ export class WindowsMachine {
   }
 }
 
-function homeOf(node: string): Readonly<Record<string, string>> {
+function homeOf(node: string): Variables {
   return { HG_HOME: `X:\\home\\${node}` }
 }
