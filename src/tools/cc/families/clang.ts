@@ -36,7 +36,6 @@ export const CLANG: Family = {
     sysrootPrefixes: { bracket: ['='], other: [] },
     searchesPrefixedLast: true,
     reportsCpathPosition: true,
-    windowsVariables: ['INCLUDE'],
     readsLineMarkerFiles: false,
     readsImplicitInputs: true,
     warnsOfMissingSysroot: true,

@@ -81,8 +81,6 @@ interface IncludeTraits {
   readonly searchesPrefixedLast: boolean
   /** Whether `-v` shows where CPATH's directories go among those that the driver adds. */
   readonly reportsCpathPosition: boolean
-  /** Further environment variables that add include directories on Windows. */
-  readonly windowsVariables: readonly string[]
   /** Whether it opens the file that a `#line` names, to quote from it. */
   readonly readsLineMarkerFiles: boolean
   /** Whether it reads files that no option names: sanitizer ignore lists, an SDK's settings, `multilib.yaml`. */

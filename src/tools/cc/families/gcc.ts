@@ -37,7 +37,6 @@ export const GCC: Family = {
     sysrootPrefixes: { bracket: ['=', '$SYSROOT'], other: ['=', '$SYSROOT'] },
     searchesPrefixedLast: false,
     reportsCpathPosition: false,
-    windowsVariables: [],
     readsLineMarkerFiles: true,
     readsImplicitInputs: false,
     warnsOfMissingSysroot: false,

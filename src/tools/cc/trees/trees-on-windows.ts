@@ -1,7 +1,5 @@
 import { amongDrives, fromDrives, isOnDrive } from '../../../base/paths/windows-path.ts'
-import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
-import { FAMILIES } from '../families/families.ts'
 import { ADDS_FOLDERS } from '../includes/default-search-path.ts'
 import { unfit } from './built-tree.ts'
 import { createTreeBuilder, type TreeBuilder, type TreeBuilderComponents, type TreeMemory } from './tree-builder.ts'
@@ -25,10 +23,10 @@ export function treesOnWindows({
     ...trees,
     build: (invocation, context) => {
       const { cwd, env, linked = false } = context
-      const { mode, precompiled, family } = invocation
+      const { mode, precompiled } = invocation
       const isPlain = !linked && mode !== 'precompile' && precompiled.length === 0
       const seesTheSame = isOnDrive(cwd) && (env.get('HG_DRIVES') ?? '') === drives
-      const cause = folderVariable(env, family)
+      const cause = folderVariable(env)
       if (!isPlain || !seesTheSame || cause !== undefined) return unfit('search-path', cause)
       return trees.build(invocation, { ...context, cwd: amongDrives('', cwd).replace(/\/$/, '') })
     },
@@ -37,11 +35,11 @@ export function treesOnWindows({
 
 /**
  * A variable that changes a search path. That is unsupported on Windows, where variable names are
- * case-insensitive and lists use a different separator.
+ * case-insensitive and lists use a different separator. `INCLUDE` is not one: the driver reports its directories.
  */
-function folderVariable(env: ReadonlyMap<string, string>, family: CompilerFamily): string | undefined {
+function folderVariable(env: ReadonlyMap<string, string>): string | undefined {
   const names = [...env.keys()].map((name) => name.toUpperCase())
-  return names.find((name) => FOLDER_VARIABLES.has(name) || FAMILIES[family].includes.windowsVariables.includes(name))
+  return names.find((name) => FOLDER_VARIABLES.has(name))
 }
 
 const FOLDER_VARIABLES: ReadonlySet<string> = new Set([...ADDS_FOLDERS, 'COMPILER_PATH', 'GCC_EXEC_PREFIX'])
