@@ -130,7 +130,7 @@ async function main(): Promise<number> {
   const others = LEVELS.filter((level) => !wanted.includes(level))
   if (others.length > 0) console.log('\nNot run:')
   for (const { name, what } of others)
-    console.log(`  ${name} (${what}): ${QUICK_LEVELS.includes(name) ? 'npm test' : 'npm run test:system, as root'}`)
+    console.log(`  ${name} (${what}): ${QUICK_LEVELS.includes(name) ? 'npm test' : `npm test -- ${name}, as root`}`)
   const hasOddSkips = reportSkips(results, unmet) && Boolean(process.env['HG_CHECK_SKIPS'])
   if (reportTouched(touched()) || hasOddSkips) return 1
   return results.length > 0 && results.every(({ ok }) => ok) && !failsRun(unmet, process.env) ? 0 : 1

@@ -81,6 +81,7 @@ export const LEVELS: readonly Level[] = [
     ],
   },
   { name: 'lan', what: 'a LAN of namespaces', commands: filesOf('lan'), obstacle: namespacesMissing },
+  { name: 'desk', what: 'the packages under Wine and qemu', commands: filesOf('desk'), obstacle: namespacesMissing },
 ]
 
 export interface LevelCommand extends Command {

@@ -1,6 +1,7 @@
 import { installAppleLinker } from './apple-linker.ts'
 import { condaForgeObstacle, installBuildTools } from './build-tools.ts'
 import { installCuda } from './cuda-toolkit.ts'
+import { CURRENT_LLVM } from './current-llvm.ts'
 import { debianMachinesObstacle, installDebianMachines } from './debian-machines.ts'
 import { installPipAndUv } from './front-ends.ts'
 import { installObstacle, installPackages, missingPrograms, packagesObstacle } from './install-packages.ts'
@@ -16,23 +17,24 @@ import { unpackingObstacle } from './unpacked-packages.ts'
 const INTEGRATION = ['integration']
 const BOTH = ['integration', 'lan']
 const ALL = ['integration', 'compilers', 'lan']
+const DESK = ['desk']
 
 /** Programs that the tests use, the Debian packages that provide them, and the levels that need them. */
 const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: readonly string[]]>> = {
-  ip: ['iproute2', ALL],
+  ip: ['iproute2', [...ALL, ...DESK]],
   bwrap: ['bubblewrap', ALL],
-  gcc: ['gcc', BOTH],
+  gcc: ['gcc', [...BOTH, ...DESK]],
   'g++': ['g++', BOTH],
-  make: ['make', BOTH],
+  make: ['make', [...BOTH, ...DESK]],
   clang: ['clang', BOTH],
   'clang-19': ['clang-19 libclang-rt-19-dev', BOTH],
   'ld64.lld-19': ['lld-19', BOTH],
   'llvm-lipo-19': ['llvm-19', BOTH],
   cmake: ['cmake', BOTH],
   ninja: ['ninja-build', BOTH],
-  strip: ['binutils', BOTH],
+  strip: ['binutils', [...BOTH, ...DESK]],
   strace: ['strace', BOTH],
-  'dpkg-source': ['dpkg-dev', BOTH],
+  'dpkg-source': ['dpkg-dev', [...BOTH, ...DESK]],
   curl: ['curl', BOTH],
   nft: ['nftables', ['lan']],
   meson: ['meson', BOTH],
@@ -42,7 +44,7 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   scons: ['scons', ['lan']],
   autoconf: ['autoconf', ['lan']],
   automake: ['automake', ['lan']],
-  'x86_64-w64-mingw32-gcc': ['gcc-mingw-w64-x86-64-win32', ['lan']],
+  'x86_64-w64-mingw32-gcc': ['gcc-mingw-w64-x86-64-win32', ['lan', ...DESK]],
   ccache: ['ccache', BOTH],
   sccache: ['sccache', INTEGRATION],
   tinyproxy: ['tinyproxy-bin', INTEGRATION],
@@ -59,6 +61,8 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   'aarch64-linux-gnu-gcc': ['gcc-aarch64-linux-gnu libc6-dev-arm64-cross', BOTH],
   'arm-none-eabi-gcc': ['gcc-arm-none-eabi libnewlib-dev picolibc-arm-none-eabi', INTEGRATION],
   'avr-gcc': ['gcc-avr', INTEGRATION],
+  [`clang-${CURRENT_LLVM}`]: [`clang-${CURRENT_LLVM}`, DESK],
+  zstd: ['zstd', DESK],
 }
 
 /** What is unpacked or built for the tests. It comes after the programs, some of which it uses. */
@@ -81,7 +85,12 @@ const TOOLS: readonly Requirement[] = [
     install: installNewestCompilers,
     obstacle: newestCompilersObstacle,
   },
-  { name: 'Wine and compilers for other systems', levels: BOTH, install: preparePackages, obstacle: preparingObstacle },
+  {
+    name: 'Wine and compilers for other systems',
+    levels: [...BOTH, ...DESK],
+    install: preparePackages,
+    obstacle: preparingObstacle,
+  },
   { name: 'the tools of the simulated Mac', levels: BOTH, install: installMacTools, obstacle: macToolsObstacle },
   { name: 'Rust', levels: INTEGRATION, install: installRust, obstacle: condaForgeObstacle },
   { name: 'pip and uv', levels: BOTH, install: installPipAndUv, obstacle: condaForgeObstacle },
