@@ -8,8 +8,8 @@ export interface Exclusion {
 }
 
 /**
- * What `npm run test:unit` leaves out, and prints. The list for Windows comes from a run under Wine. What these tests cover is
- * tested for Windows in test/integration/windows, if at all.
+ * What `npm run test:unit` leaves out, and prints. test/desk/windows-unit.test.ts runs the rest under Wine. What these tests
+ * cover is tested for Windows in test/integration/windows, if at all.
  */
 export const EXCLUSIONS: Partial<Record<NodeJS.Platform, readonly Exclusion[]>> = {
   darwin: [
@@ -34,8 +34,18 @@ export const EXCLUSIONS: Partial<Record<NodeJS.Platform, readonly Exclusion[]>> 
       ],
     },
     {
-      why: 'control groups, the cache of links and the preload library do not exist on Windows',
-      files: ['base/path-states', 'tools/cc/links/link-closure', 'node/machine/cpu-quota', 'node/machine/memory-limit'],
+      why: 'control groups, call records, the cache of links and the preload library do not exist on Windows',
+      files: [
+        'base/path-states',
+        'tools/cc/links/link-closure',
+        'node/machine/cpu-quota',
+        'node/machine/memory-limit',
+        'repeats/reports',
+      ],
+    },
+    {
+      why: 'needs symbolic links',
+      tests: ['a broken link as', 'a dangling link is a marker', 'a key that was moved away leaves the mesh open'],
     },
     {
       why: 'needs POSIX file modes, a FIFO or bash',
@@ -43,7 +53,7 @@ export const EXCLUSIONS: Partial<Record<NodeJS.Platform, readonly Exclusion[]>> 
         'a folder is made with all above it that are missing',
         'bash completes commands',
         'files of this machine are read whole',
-        'is saved once a minute while there is news',
+        'is saved once a minute while it changes',
         'may be read by its owner alone',
       ],
     },
@@ -55,9 +65,10 @@ export const EXCLUSIONS: Partial<Record<NodeJS.Platform, readonly Exclusion[]>> 
         "a dependency file of the machine's",
         'a relative path is meant from where it was written',
         'a source among libraries',
-        'a value stands behind an equals sign or in the next word',
+        'a value follows an equals sign or is the next argument',
         'is remembered, however it is called',
         'output among libraries',
+        'the advice fits the option',
       ],
     },
   ],

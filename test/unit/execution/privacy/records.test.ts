@@ -71,6 +71,7 @@ test('a record is pruned again while the node runs', (t) => {
 test('whether a source is private is unknown on a full disk, and is known again afterwards', async (t) => {
   const disk = recordDisk(t)
   const sources = new SourceRecords({ ...disk, files })
+  writeFileSync(join(disk.folder, 'own.c'), '')
   const answers = () => ['own.c', 'open.c'].map((name) => sources.isPrivate(join(disk.folder, name)))
   const compile = (isPrivate: boolean) =>
     sources.noteCall({ subject: 'own.c', compile: true }, { cwd: disk.folder, command: [], costMs: 0, isPrivate })
