@@ -57,13 +57,13 @@ function macWithClang(folder: string): HostSystem {
 /** The two places where the Mac's node compares its slow clock with a real one, and what is put there instead. */
 const REAL_TIMES: readonly (readonly [RegExp, string])[] = [
   // It stores no result if its clock and the date have drifted apart.
-  [/(?<=var CLOCK_DRIFT_MAX_MS = )\w+/, 'Infinity'],
+  [/(?<=CLOCK_DRIFT_MAX_MS=\s*)\w+/, 'Infinity'],
   // It learns a worker's speed from the elapsed time that the worker's sandbox measured.
-  [/(?<=relativeSpeeds\.noteAt\(peer, [^,]+, )wallMs/, `wallMs * ${DESK_SCALE}`],
+  [/(?<=relativeSpeeds\.\s*noteAt\(\s*peer,[^,]+,\s*)wallMs/, `wallMs * ${DESK_SCALE}`],
 ]
 
 function acceptSlowClock(program: string): void {
-  const all = globSync(join(program, 'dist/**/*.js'))
+  const all = globSync(join(program, 'dist/**/*.cjs'))
   for (const [pattern, replacement] of REAL_TIMES) {
     const files = all.filter((file) => pattern.test(readFileSync(file, 'utf8')))
     if (files.length === 0) throw new Error(`the node's code no longer matches ${pattern}`)

@@ -242,11 +242,11 @@ function laterVersion(folder: string): string {
   const root = join(import.meta.dirname, '../..')
   for (const part of ['bin', 'dist', 'package.json']) cpSync(join(root, part), join(folder, part), { recursive: true })
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((each) =>
-    /\.js(on)?$/.test(each),
+    /\.c?js(on)?$/.test(each),
   )) {
     const text = readFileSync(join(folder, name), 'utf8')
     const later = text
-      .replace('hybridgrid/1 window', 'hybridgrid/99 window')
+      .replace(new RegExp([...'hybridgrid/1 window'].join('(?:\\\\\\n)?')), 'hybridgrid/99 window') // The bundler may wrap it.
       .replace(/"version": "[^"]+"/, '"version": "99.0.0"')
     if (later !== text) writeFileSync(join(folder, name), later)
   }
