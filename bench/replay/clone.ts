@@ -19,14 +19,18 @@ export function planClone(kept: readonly Compile[], to: string): { clone: Clone;
   const own = [...new Set(used)].filter((path) => path.startsWith(`${from}/`) && existsSync(path))
   const all = [...new Set(own.map((path) => relative(from, path)))]
   const folders = all.filter((folder) => !all.some((other) => folder.startsWith(`${other}/`)))
+  return { clone: { from, to, folders }, compiles: movedCompiles(kept, from, to) }
+}
+
+/** The same compiles for a copy of the project in another directory. */
+export function movedCompiles(compiles: readonly Compile[], from: string, to: string): readonly Compile[] {
   const moved = (text: string) => text.replaceAll(from, to)
-  const compiles = kept.map((compile) => ({
+  return compiles.map((compile) => ({
     ...compile,
     file: moved(compile.file),
     flags: moved(compile.flags),
     inputs: compile.inputs.map(moved),
   }))
-  return { clone: { from, to, folders }, compiles }
 }
 
 /** Writes the copy anew. The earlier one is removed last, so that no file or directory gets its old inode number. */

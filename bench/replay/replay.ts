@@ -27,6 +27,8 @@ export interface Build {
    * written again with equal contents.
    */
   readonly after?: 'restart' | 'new-nodes' | 'clone'
+  /** It builds a second copy of the project, in another directory. */
+  readonly isInWorktree?: boolean
   /** All workers stop for 4 s, after a third of the ideal time. */
   readonly pauses?: boolean
 }

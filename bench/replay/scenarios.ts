@@ -36,7 +36,7 @@ const CHECK: Session = {
 
 export const SCENARIOS = {
   'ninja-j200': withEach(['hybridgrid', 'distcc', 'pump'], { ...OFFICE, workload: LLVM, builds: J200 }),
-  'ninja-j8': withEach(['hybridgrid'], { ...OFFICE, workload: LLVM, builds: [build('cold', 'ninja -j8')] }),
+  'ninja-j8': besideLastRelease({ ...OFFICE, workload: LLVM, builds: [build('cold', 'ninja -j8')] }),
   'make-j8': withEach(['hybridgrid'], { ...OFFICE, workload: LLVM, builds: [build('cold', 'make -j8')] }),
   'three-clients': withEach(['hybridgrid', 'distcc'], {
     ...OFFICE,
@@ -51,16 +51,22 @@ export const SCENARIOS = {
     builds: [...J200, build('warm', 'ninja -j200'), build('paused', 'ninja -j200', { pauses: true })],
   }),
   'llvm-costs': {
-    ...besideCcache(BRIEF_LLVM, [COLD, WARM, HIT, RESTART, CLONE, PEER]),
+    ...besideCcache(BRIEF_LLVM, [COLD, WARM, HIT, RESTART, CLONE]),
     [released.name]: {
       ...SMALL_CLIENT,
       tool: 'hybridgrid',
       isReleased: true,
       workload: BRIEF_LLVM,
-      builds: [COLD, WARM, PEER],
+      builds: [COLD, WARM],
     },
     ...withEach(['pump'], { ...SMALL_CLIENT, workload: BRIEF_LLVM, builds: [COLD] }),
   },
+  'peer-hits': besideLastRelease({ ...SMALL_CLIENT, workload: BRIEF_LLVM, builds: [COLD, PEER] }),
+  'worktree-hits': besideLastRelease({
+    ...SMALL_CLIENT,
+    workload: { ...BRIEF_LLVM, isMapped: true },
+    builds: [COLD, { ...PEER, isInWorktree: true }],
+  }),
   'quantlib-costs': besideCcache(BRIEF_QUANTLIB, [COLD, HIT, RESTART, CLONE]),
   'large-objects': besideCcache({ project: 'generated', sources: 30, costs: { ...BRIEF, objectBytes: 10_000_000 } }, [
     COLD,
@@ -93,6 +99,11 @@ function build(name: string, command: string, traits: Partial<Build> = {}): Buil
 
 function withEach(tools: readonly ToolName[], session: Omit<Session, 'tool'>): Scenario {
   return Object.fromEntries(tools.map((tool) => [tool, { ...session, tool }]))
+}
+
+function besideLastRelease(session: Omit<Session, 'tool'>): Scenario {
+  const own: Session = { ...session, tool: 'hybridgrid' }
+  return { hybridgrid: own, [released.name]: { ...own, isReleased: true } }
 }
 
 /** ccache has no workers and nothing to warm up or restart, and its misses need not sleep. */

@@ -1,18 +1,19 @@
 /** Runs one session inside the namespaces that replay.ts made. Arguments: the plan's file, and the file for the results. */
+import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { distccComplaints } from '../contenders/distcc-log.ts'
 import { sum } from '../statistics.ts'
-import { writeClone } from './clone.ts'
+import { movedCompiles, writeClone } from './clone.ts'
 import { Machine, nowMs } from './machine.ts'
 import { busySlots, idealSeconds, inOrderSeconds, type Measured } from './measured.ts'
 import { DATA, hideOtherCompilers, mount, mountStandIns } from './programs.ts'
 import type { Build, Plan } from './replay.ts'
 import { type Counts, TOOLS } from './tools.ts'
 import { peakMb, type Usage, untilQuiet, usageOf } from './usage.ts'
-import { writeBuild, writeRecords } from './workload.ts'
+import { type Compile, writeBuild, writeRecords } from './workload.ts'
 
 /** Caches distrust files that have just been written. */
 const CLONE_AGE_MS = 3000
@@ -51,10 +52,11 @@ for (const build of session.builds) {
     counted = await totalCounts()
     await untilQuiet([...clients, ...workers])
   }
+  const built = build.isInWorktree ? await addWorktree() : compiles
   const idle = usageOf(clients, workers)
   if (build.after === 'clone') await cloneAndAge()
   for (const [index, { folder }] of clients.entries())
-    writeBuild(join(folder, 'build'), compiles, tool.compiler, variant + index)
+    writeBuild(join(folder, 'build'), built, tool.compiler, variant + index)
   const result = await measure(build, idle)
   results.push(result)
   if (result.failure !== undefined) break
@@ -63,10 +65,17 @@ writeFileSync(resultFile, JSON.stringify(results))
 await tool.finish?.()
 process.exit(0) // The kernel ends all other processes of the namespace.
 
-async function cloneAndAge(): Promise<void> {
-  if (plan.clone === undefined) return
-  writeClone(plan.clone)
+async function cloneAndAge(clone = plan.clone): Promise<void> {
+  if (clone === undefined) return
+  writeClone(clone)
   await sleep(CLONE_AGE_MS)
+}
+
+async function addWorktree(): Promise<readonly Compile[]> {
+  assert(plan.clone, 'a worktree needs a cloned workload')
+  const to = join(dirname(plan.clone.to), 'second-worktree')
+  await cloneAndAge({ ...plan.clone, to })
+  return movedCompiles(compiles, plan.clone.to, to)
 }
 
 /** The daemons' CPU time counts from `idle`, since they may react to changed files, and until they have done what they deferred. */

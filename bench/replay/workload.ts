@@ -1,3 +1,5 @@
+import { cacheFolder } from '../../test/lan/builds/debian-source.ts'
+import { writeAsGcc } from '../../src/tools/cc/keys/moved-dependencies.ts'
 import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { LargeProjectName } from '../workloads/large-projects.ts'
@@ -14,6 +16,8 @@ export interface Workload {
   readonly timeScale?: number
   /** The session builds a copy of the project, which it may write again. */
   readonly isCloned?: boolean
+  /** That copy's directory gets a prefix map, as in the manual's recipe for a team. */
+  readonly isMapped?: boolean
 }
 
 export type Compile = Source & Costs & { readonly isRecorded: boolean }
@@ -28,7 +32,8 @@ export async function compilesOf(workload: Workload, folder: string): Promise<re
     const costs = { ...costsOf(source, recorded), ...(project === 'generated' && NO_HEADERS), ...workload.costs }
     const times = { compileMs: costs.compileMs * timeScale, preprocessMs: costs.preprocessMs * timeScale }
     const isRecorded = workload.costs === undefined && recorded.some(({ name }) => name === source.name)
-    compiles.push({ ...source, ...costs, ...times, isRecorded })
+    const flags = workload.isMapped ? `${source.flags} -ffile-prefix-map=${cacheFolder()}=/project` : source.flags
+    compiles.push({ ...source, ...costs, ...times, flags, isRecorded })
   }
   return compiles.sort((one, other) => one.order - other.order)
 }
@@ -54,7 +59,8 @@ export function writeRecords(compiles: readonly Compile[]): void {
     const path = join(DATA, 'records', name)
     const numbers = [id, compileMs, objectBytes, preprocessMs, preprocessedBytes].map(Math.round)
     mkdirSync(dirname(path), { recursive: true })
-    writeFileSync(path, `${numbers.join(' ')}\n${inputs.join(' \\\n ')}\n`)
+    const prerequisites = writeAsGcc({ targets: [`${id}.o`], names: inputs }).slice(`${id}.o: `.length)
+    writeFileSync(path, `${numbers.join(' ')}\n${prerequisites}`)
   }
 }
 

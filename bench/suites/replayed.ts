@@ -94,15 +94,9 @@ export const REPLAYED_SUITES: readonly Suite[] = [
       ...hitLines('LLVM', 'llvm-costs'),
       ...hitLines('QuantLib', 'quantlib-costs'),
       ['wall time for all hits of LLVM with `-j2`', TIME, ...both('llvm-costs', 'ccache', 'hit')],
-      [
-        'the main thread for a first hit of LLVM from a peer',
-        MAIN_THREAD,
-        ...both('llvm-costs', released.name, 'peer'),
-      ],
       ['the main thread for a warm miss of LLVM', MAIN_THREAD, ...both('llvm-costs', released.name, 'warm')],
       ["a worker's own work for a compile of LLVM", WORKER_CPU, ...both('llvm-costs', released.name, 'warm')],
       ['repeated hits of LLVM that one client can serve', CALLS_PER_SECOND, ours('llvm-costs', 'hit')],
-      ['hits of LLVM from a peer that one client can serve', CALLS_PER_SECOND, ours('llvm-costs', 'peer')],
       ['misses of LLVM that one client can serve', CALLS_PER_SECOND, ours('llvm-costs', 'warm')],
       [
         "the main thread for a warm miss, against pump mode's include server",
@@ -111,6 +105,21 @@ export const REPLAYED_SUITES: readonly Suite[] = [
       ],
       ['a new object of 10 MB', CLIENT_CPU, ...both('large-objects', 'ccache', 'warm', 'cold')],
       ['the same in the first build of new nodes', CLIENT_CPU, ...both('large-objects', 'ccache')],
+    ],
+  ),
+  replayedSuite(
+    {
+      name: 'replay-first-builds',
+      title: "A new node's first build (replayed)",
+      question:
+        "The hits are those of 300 sources of LLVM. The node's main thread limits how many of them one client can serve. The cold build has 1,000 sources and 128 cores.",
+      rounds: { full: 3, quick: 1 },
+      contenders: [hybridgrid, released],
+    },
+    [
+      ['hits from a peer', CALLS_PER_SECOND, ...both('peer-hits', released.name, 'peer')],
+      ['hits from a peer in a second worktree', CALLS_PER_SECOND, ...both('worktree-hits', released.name, 'peer')],
+      ['a cold build with `ninja -j8`', TIME, ...both('ninja-j8', released.name)],
     ],
   ),
   replayedSuite(

@@ -52,7 +52,8 @@ function readRule(text: string): DependencyRule | undefined {
   return { targets: listed(before), names, sourceAt }
 }
 
-function writeAsGcc({ targets, names }: DependencyRule): string {
+/** A rule with gcc's line breaks. */
+export function writeAsGcc({ targets, names }: Pick<DependencyRule, 'targets' | 'names'>): string {
   let text = ''
   let column = 0
   const add = (name: string) => {
