@@ -11,6 +11,9 @@ export const HEADER = /\.(?:h|hh|hpp|hxx|tcc|inc|inl|ipp|def)$|\/include\/c\+\+\
 /** More directories than one build reads from. */
 export const FOLDERS_MAX = 16_384
 
+/** More files than the compiles of one part of a build have in common. */
+export const BUILD_FILES_MAX = 4_096
+
 /** One string for each directory. Sets then compare pointers, instead of hashing and comparing long paths. */
 export const sharedPath = memoize((path: string) => path, FOLDERS_MAX)
 

@@ -1,6 +1,7 @@
 import { formatName } from '../../action/diagnostic-format.ts'
 import type { LookupOptions } from '../../cache/compile-cache.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
+import type { ActionKey } from '../../cache/digest.ts'
 import type { Lookup } from '../../cache/lookup.ts'
 import { findManifest, type Manifests } from '../../cache/manifests.ts'
 import type { MissReason } from '../../cache/miss-reason.ts'
@@ -43,7 +44,7 @@ export async function lookUp(
   signal: AbortSignal,
   options: Omit<LookupOptions, 'sharing'> & { readonly isBackground?: boolean },
 ): Promise<Hit | Miss | BoundToDirectory> {
-  const { cache, cacheRules, previousActions } = components
+  const { cache, cacheRules, previousActions, compileLookups } = components
   const { lookup: scope, sharing: destinations = NOT_SHARED } = job.policy.cache ?? {}
   const { storage } = destinations
   // A run of misses says little about a storage, which has all but the changed sources of a pull request.
@@ -54,14 +55,18 @@ export async function lookUp(
     : destinations
   const manifests: Manifests = {
     recent: components.recentManifests,
-    expectsMiss: storage === undefined && components.compileLookups.expectsMiss,
+    expectsMiss: storage === undefined && compileLookups.expectsMiss,
     find: (manifest) => findManifest(cache, manifest, manifest.isLocal || staysHere ? NOT_SHARED : sharing, signal),
   }
+  const claims = scope === 'exclusive' && !options.isBackground
+  // A miss of the own key takes three round trips. An inexact result must not get ahead of the exact one, though.
+  const asksOwnLast = claims && compileLookups.expectsOtherKey && !identity.isInexact && !cache.has?.(identity.key)
+  const own = identity.lookups?.(manifests) ?? [identity]
   let end: Miss['end'] | undefined
   let reason: MissReason | undefined
   let isMiss = false
   try {
-    for await (const lookup of lookupsOf(manifests, job, identity)) {
+    for await (const lookup of withAlternatives(asksOwnLast ? withKeyLast(own, identity.key) : own, job)) {
       const { key, names, exitCode = 0, alternative } = lookup
       const isOwn = key === identity.key
       // Another key may still have the result that was overruled.
@@ -69,15 +74,17 @@ export async function lookUp(
       const where = lookup.isLocal || staysHere ? 'here' : 'mesh'
       // The storage learns of local hits, but must not learn the key of a failure or of another directory's result.
       const allowed = lookup.isLocal && !isOwn && !alternative ? NOT_SHARED : sharing
-      const found = await (isOwn && scope === 'exclusive' && !options.isBackground
+      const found = await (isOwn && claims
         ? cache.lookUpAndClaim(key, names, signal, { ...options, where: staysHere ? 'here' : 'mesh', sharing })
         : cache.look(key, names, where, signal, allowed))
       if (found?.kind === 'miss') end = found.end
       if (found?.kind !== 'hit') continue
       const result = lookup.fromStored(found.result)
       const stderr = exitCode === 0 ? result && diagnosticsIn(result, formatName(job.reader.format)) : result?.stderr
-      if (result && stderr)
+      if (result && stderr) {
+        if (claims && found.from !== undefined) compileLookups.expectsOtherKey = !isOwn && !alternative
         return { kind: 'hit', result: { ...result, stderr }, exitCode, from: found.from, alternative }
+      }
       found.result.stored?.release()
       if (result) reason = { code: 'other-words' }
       else if (identity.step) previousActions.noteFoundElsewhere(identity.step)
@@ -85,19 +92,30 @@ export async function lookUp(
         return { kind: 'bound-to-directory', identity: { ...identity.inDirectory(), step: identity.step } }
     }
     isMiss = true
+    if (claims) compileLookups.expectsOtherKey = false
     return { kind: 'miss', reason, end: () => end?.() }
   } finally {
     if (!isMiss) end?.()
   }
 }
 
+type Lookups = AsyncIterable<Lookup> | Iterable<Lookup>
+
+async function* withKeyLast(lookups: Lookups, key: ActionKey): AsyncIterable<Lookup> {
+  const last: Lookup[] = []
+  for await (const lookup of lookups) {
+    if (lookup.key === key) last.push(lookup)
+    else yield lookup
+  }
+  yield* last
+}
+
 /** The action's own lookups, and then those of its alternatives, first on this machine. */
-async function* lookupsOf(
-  manifests: Manifests,
+async function* withAlternatives(
+  own: Lookups,
   { action: { alternatives = [] } }: Job,
-  identity: ActionIdentity,
 ): AsyncIterable<Lookup & Pick<Hit, 'alternative'>> {
-  yield* identity.lookups?.(manifests) ?? [identity]
+  yield* own
   for (const isLocal of [true, false])
     for (const alternative of alternatives)
       if (alternative.lookup) yield { ...alternative.lookup, isLocal, alternative }

@@ -10,6 +10,8 @@ const SKIPPED_SHARE = 1 / 8
  * hundreds, and the mesh has nearly all of its results or none.
  */
 export class LookupThrottle {
+  /** Whether another machine had the latest compile's result under another key than its own, as for a second worktree. */
+  expectsOtherKey = false
   #misses = 0
   #passed = 0
   /** The background lookups of the latest build since the last hit. */

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { posix } from 'node:path'
 import type { TreeFile } from '../../../action/input-tree.ts'
 import { Tree } from '../../../action/tree.ts'
+import { BUILD_FILES_MAX } from '../../../action/tree-files.ts'
 import { lazy, memoize } from '../../../base/collections/memoize.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
@@ -110,17 +111,17 @@ export function inLayout(
       return old !== directory && overlaps(directory, other) && !(old === other && isBelow(directory, other))
     })
   if (left.some(isReused)) return undefined
-  const inputs = lazy(
-    () => new Set([...compileFacts.openedPaths(), ...compileFacts.tree.files.map(({ path }) => path)]),
-  )
+  const opened = lazy(() => new Set(compileFacts.openedPaths()))
+  const real = lazy(() => new Set(compileFacts.tree.files.map(({ path }) => path)))
+  const isInput = (path: string) => opened().has(path) || real().has(path)
   const gone = left.map(asLatin1)
   const map = from.directories.map((old, index) => [asLatin1(old), asLatin1(to.directories[index] ?? '')] as const)
   const move = (name: string) => {
     if (!gone.some((directory) => name.includes(directory))) return name
     const now = movedPath(name, map)
-    const path = Buffer.from(now, 'latin1').toString()
+    const path = NOT_ASCII.test(now) ? Buffer.from(now, 'latin1').toString() : now
     // Any other name, such as that of a `#line`, may be text that does not move.
-    return inputs().has(inFolder(compileFacts.cwd, path)) || to.outputs.includes(path) ? now : undefined
+    return isInput(inFolder(compileFacts.cwd, path)) || to.outputs.includes(path) ? now : undefined
   }
   const local = movedOutputs(result, (name) => to.outputs[from.outputs.indexOf(name)] ?? name)
   const checksums = from.checksums?.filter((checksum, index) => checksum !== to.checksums?.[index])
@@ -153,8 +154,10 @@ function recordedNames(from: Layout, to: Layout, compileFacts: DirectoryFacts): 
 /** Replaces directories by their numbers. A target's sources have the same directories, and share most of their headers. */
 const placeholders = memoize((directories: string) => {
   const map = directories.split('\0').map((directory, index) => [directory, `\0${index}`] as const) // No path contains a NUL.
-  return { map, hide: (path: string) => movedPath(path, map) }
+  return { map, hide: memoize((path: string) => movedPath(path, map), BUILD_FILES_MAX) }
 }, 4)
+
+const NOT_ASCII = /[\u0080-\u00ff]/
 
 /** One character per byte, as in the texts that are rewritten. */
 function asLatin1(text: string): string {

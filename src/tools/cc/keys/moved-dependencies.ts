@@ -17,7 +17,9 @@ export function movedDependencies(
   if (targets.some((name) => name.includes(' '))) return undefined
   if (targets.slice(0, -1).some((name, at) => name.startsWith('/') && name === rule.targets[at])) return undefined
   // Several compilers' styles may fit a short file, yet wrap the new paths differently.
-  const asWritten = (family ? WRITERS[family] : Object.values(WRITERS).flat()).filter((write) => write(rule) === text)
+  const writers = family ? [WRITERS[family]] : Object.values(WRITERS)
+  const styles = rule.sourceAt === undefined ? writers : writers.flatMap(withPhonyRules)
+  const asWritten = styles.filter((write) => write(rule) === text)
   const [moved, ...others] = new Set(asWritten.map((write) => write({ ...rule, targets, names })))
   return others.length === 0 ? moved : undefined
 }
@@ -45,11 +47,15 @@ function readRule(text: string): DependencyRule | undefined {
   const end = joined.indexOf('\n')
   const [before = '', after, ...more] = joined.slice(0, end).split(/:(?= |$)/)
   if (end === -1 || after === undefined || more.length > 0 || /\\(?! )|[$%]/.test(joined)) return undefined
-  const listed = (part: string) => (part.match(/(?:\\ |[^ ])+/g) ?? []).map((name) => name.replaceAll('\\', ''))
   const names = listed(after)
   const phony = joined.slice(end).match(/.+/g)
   const sourceAt = phony === null ? undefined : names.findIndex((name, at) => phony[at] !== `${escaped(name)}:`)
   return { targets: listed(before), names, sourceAt }
+}
+
+function listed(names: string): readonly string[] {
+  if (!names.includes('\\')) return names.split(' ').filter((name) => name !== '')
+  return (names.match(/(?:\\ |[^ ])+/g) ?? []).map((name) => name.replaceAll('\\', ''))
 }
 
 /** A rule with gcc's line breaks. */
@@ -106,10 +112,10 @@ function writeAsClang({ targets, names }: DependencyRule): string {
 
 const CLANG_COLUMNS = 75
 
-/** Every style in which compilers write a rule. */
-const WRITERS: Readonly<Record<CompilerFamily, ReturnType<typeof withPhonyRules>>> = {
-  gcc: withPhonyRules(writeAsGcc),
-  clang: withPhonyRules(writeAsClang),
+/** How compilers break the lines of a rule. */
+const WRITERS: Readonly<Record<CompilerFamily, (rule: DependencyRule) => string>> = {
+  gcc: writeAsGcc,
+  clang: writeAsClang,
 }
 
 /** Older versions put blank lines between them. */

@@ -1,3 +1,5 @@
+import { BUILD_FILES_MAX } from '../../../action/tree-files.ts'
+import { memoize } from '../../../base/collections/memoize.ts'
 import { isBelow } from '../../../base/paths/is-below.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
@@ -32,7 +34,19 @@ export function namesFunctions({ invocation, naming }: DirectoryFacts): boolean 
 export function mappedNames(compileFacts: DirectoryFacts, use: 'debug' | 'macro'): (path: string) => readonly string[] {
   const maps = prefixMaps(compileFacts.invocation.options).filter(({ kind }) => kind === use || kind === 'file')
   if (maps.length === 0) return () => NONE
-  const innerWins = isProved(compileFacts, 'fileNames')
+  const rules = { maps, innerWins: isProved(compileFacts, 'fileNames') }
+  return mapperOf(JSON.stringify(rules))
+}
+
+/** The compiles of a build have the same maps, and share most of their headers. */
+const mapperOf = memoize((rules: string) => memoize(newMapper(JSON.parse(rules)), BUILD_FILES_MAX), 2)
+
+interface MappingRules {
+  readonly maps: ReturnType<typeof prefixMaps>
+  readonly innerWins: boolean
+}
+
+function newMapper({ maps, innerWins }: MappingRules): (path: string) => readonly string[] {
   const once = (path: string) => {
     const matches = maps.filter(({ from }) => path.startsWith(from))
     const last = matches.at(-1)
