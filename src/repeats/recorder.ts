@@ -22,7 +22,7 @@ import { type RecordOutcome, SETTINGS_STATE, type WriteRecordComponents, writeRe
 export type RecorderComponents = Omit<WriteRecordComponents, 'writer' | 'environments'> & {
   readonly nodeState: Pick<NodeState, 'add'>
   readonly quiet: Pick<QuietTimes, 'wait'>
-  readonly cache: Pick<CompileCache, 'stored' | 'flush'>
+  readonly cache: Pick<CompileCache, 'flush'>
 }
 
 interface Waiting {
@@ -71,10 +71,12 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     // A configure test has new inputs for the same command line each time.
     if (planned.kind !== 'action' || planned.isProbe) return
     if (finished.lookup === undefined || finished.exitCode || finished.uncached) return
+    const isFetched = finished.place.at === 'cache' && finished.place.name !== 'local'
     // A version with other files has another key.
-    if (!finished.lookup.found && failures.some((failure) => failure !== 'files'))
+    if ((isFetched || !finished.lookup.found) && failures.some((failure) => failure !== 'files'))
       this.#outdate(name, finished.lookup.key)
-    if (dependencies?.obstacle !== undefined) return
+    // Most results from other machines are used only once, so their records wait for a second use.
+    if (isFetched || dependencies?.obstacle !== undefined) return
     this.#components.nodeState.note(SETTINGS_STATE, dependencies) // They may change before the record is written.
     void this.#tasks.track(this.#recordSoon(name, finished.lookup.key, served))
   }
@@ -105,11 +107,10 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     const isReusable = finished.lookup?.found === true || (own.planned.kind === 'action' && own.planned.isStateless)
     const plan = isReusable && dependencies?.wasInterrupted === false ? { ...own, dependencies } : undefined
     const waiting = { hello: own.call.hello, plan, settledAt }
-    const { cache, records } = this.#components
-    const isLocalHit = finished.place.at === 'cache' && finished.place.name === 'local'
+    const { records } = this.#components
+    const isLocalHit = finished.place.at === 'cache'
     const renewsOthers = isLocalHit && waiting.hello.record?.failures.some((failure) => LACKS_MARK.has(failure))
     if (plan === undefined && !renewsOthers) return this.#postpone(name, waiting)
-    if (finished.place.at === 'cache' && !isLocalHit) await cache.stored()
     if (!renewsOthers) await this.#batcher.join()
     // One at a time, because each takes notes of its own.
     this.#latest = this.#latest.then(nextTurn).then(async () => {
