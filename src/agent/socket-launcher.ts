@@ -15,6 +15,7 @@ import {
   type LauncherHello,
 } from '../execution/calls/launcher-connection.ts'
 import { Suspension } from '../execution/calls/suspension.ts'
+import type { StatBatch } from '../inputs/batch-checks.ts'
 import { encodeDataHead, encodeToLauncher } from '../protocols/launcher-codec.ts'
 import type { FromLauncher, ToLauncher } from '../protocols/launcher-messages.ts'
 import type { BuildLauncher } from './build-launcher.ts'
@@ -22,6 +23,10 @@ import { withFacts } from './hello-facts.ts'
 import { LauncherChildren } from './launcher-children.ts'
 
 const GONE = new Error('the launcher is gone')
+/** Fewer calls of `stat` cost the node less than a message and its answer. */
+const STAT_PATHS_MIN = 64
+/** Their rows fill less than half of the largest frame. */
+const STAT_PATHS_MAX = 32_768
 
 export interface SocketLauncherComponents extends Pick<LauncherConnection, 'timeSlice' | 'arrivals'> {
   readonly clock: Pick<Clock, 'now'>
@@ -38,6 +43,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly pid: number | undefined
   readonly arrivals: LauncherConnection['arrivals']
   readonly timeSlice: LauncherConnection['timeSlice']
+  readonly statBatch: StatBatch | undefined
   readonly #clock: Pick<Clock, 'now'>
   readonly #socket: Socket
   readonly #coalesce: () => void
@@ -46,6 +52,8 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly #children = new LauncherChildren((message) => this.#send(message), this.#closing.signal)
   /** Resolves a pending `exit` or `become`, with false if the launcher could not write a file. */
   #finished: ((written: boolean) => void) | undefined
+  /** Resolves the pending `stat` commands, the oldest first. */
+  readonly #stats: ((rows: Uint8Array) => void)[] = []
   #became = false
   #writtenAt: number
 
@@ -65,6 +73,8 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     this.hello = reported.hello
     this.arrivals = arrivals
     this.timeSlice = timeSlice && (() => untilAborted(timeSlice(), this.closed))
+    // Only a launcher of this version names a record, and others lack the command.
+    this.statBatch = this.hello.record && ((paths) => this.#stat(paths))
     this.hasScreen = hasScreen
     this.closed = this.#closing.signal
     this.abandoned = this.#abandoning.signal
@@ -86,6 +96,16 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     if (bytes > PLACES_COMPARED_MAX_BYTES) return false
     const compared = await this.#children.answered(0, (run) => ({ type: 'compare', run, pathStates }))
     return compared?.exitCode === 0
+  }
+
+  async #stat(list: readonly string[]): ReturnType<StatBatch> {
+    if (list.length < STAT_PATHS_MIN || list.length > STAT_PATHS_MAX) return undefined
+    const paths = Buffer.from(`${list.join('\0')}\0`)
+    if (paths.length > PLACES_COMPARED_MAX_BYTES) return undefined
+    this.#send({ type: 'stat', paths })
+    const rows = await untilAborted(new Promise<Uint8Array>((resolve) => this.#stats.push(resolve)), this.closed)
+    // The copy is aligned.
+    return new Float64Array(new Uint8Array(rows).buffer, 0, Math.floor(rows.length / Float64Array.BYTES_PER_ELEMENT))
   }
 
   async become(argv: readonly string[]): Promise<void> {
@@ -136,6 +156,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   /** Handles a message that follows the hello. */
   receive(message: FromLauncher): void {
     if (message.type === 'gave-up') this.#abandon(GAVE_UP)
+    else if (message.type === 'stats') this.#stats.shift()?.(message.rows)
     else if (message.type === 'failed' && message.operation !== 'run') {
       this.#finished?.(false)
       this.#finished = undefined

@@ -53,8 +53,6 @@ export class PathTable extends Reads {
   #reads = 0
   /** How often `fact` has had to do its work. */
   factsComputed = 0
-  /** How often an entry has cost a `stat`. */
-  entriesExamined = 0
   #marks = 0
   #changedIn = 0
 
@@ -135,7 +133,6 @@ export class PathTable extends Reads {
   }
 
   #examine(entry: Entry): void {
-    this.entriesExamined += 1
     const stat = this.#stat(entry)
     if (typeof stat !== 'object') change(entry, stat ?? 'absent', undefined)
     else if (stat.kind !== 'file') change(entry, stat.kind === 'folder' ? 'folder' : 'blocked', undefined)

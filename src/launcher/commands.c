@@ -13,6 +13,7 @@
 #include "prints.h"
 #include "received.h"
 #include "path-states.h"
+#include "stat-rows.h"
 
 /* The first failure not yet reported to the agent. While it is set, file and print commands are ignored. */
 static struct {
@@ -167,6 +168,16 @@ static bool handle_flush(struct fields *fields) {
   flush_prints();
   return true;
 }
+
+static bool handle_stat(struct fields *fields) {
+  struct bytes frame = {0};
+  begin_frame(&frame, STATS);
+  bool is_valid = put_stat_rows(&frame, *fields);
+  end_frame(&frame);
+  bool sent = is_valid && send_frame(&frame);
+  free(frame.at);
+  return sent;
+}
 #endif
 
 static bool handle_exit(struct fields *fields) {
@@ -204,7 +215,7 @@ static const struct {
     {EXIT, handle_exit}, {PRINT, handle_print},         {TEMPORARY, handle_temporary},
     {KILL, handle_kill}, {KEEPALIVE, handle_keepalive}, {COMPARE, handle_compare},
 #ifndef _WIN32
-    {FLUSH, handle_flush},
+    {FLUSH, handle_flush}, {STAT, handle_stat},
 #endif
 };
 

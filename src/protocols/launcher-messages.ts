@@ -150,6 +150,8 @@ export const FROM_LAUNCHER = {
   ],
   /** The agent has been silent for too long, and the call goes on without it. The launcher then disconnects. */
   'gave-up': [0x07, NO_FIELDS],
+  /** The reply to `stat`: a row of doubles for each path, as inputs/batch-checks.ts describes it. */
+  stats: [0x08, struct({ rows: BYTES })],
 } as const
 
 /** The messages of the agent. The two directions use different bytes, so that an echo is detected. */
@@ -200,6 +202,8 @@ export const TO_LAUNCHER = {
   ],
   /** Shows what `print` has held back. `fallback` replaces the call if the agent is lost. Only for the native POSIX launcher. */
   flush: [0x4f, struct({ fallback: LIST })],
+  /** Asks for the `lstat` of NUL-terminated paths. Only for a launcher whose hello names a call record. */
+  stat: [0x50, struct({ paths: BYTES })],
 } as const
 
 type Messages<Table extends Readonly<Record<string, readonly [number, unknown]>>> = {

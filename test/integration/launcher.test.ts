@@ -21,10 +21,12 @@ import { crc32 } from 'node:zlib'
 import { withFacts } from '../../src/agent/hello-facts.ts'
 import { fileView } from '../../src/base/files/file-view.ts'
 import { seenFile, seenFolder, seenNothing } from '../../src/base/files/path-states.ts'
+import { systemSyncFiles } from '../../src/base/files/system-sync-files.ts'
 import { LAUNCHER_FRAME_MAX_BYTES } from '../../src/base/limits/limits.ts'
 import type { LauncherHello } from '../../src/execution/calls/launcher-connection.ts'
 import { encodeToLauncher } from '../../src/protocols/launcher-codec.ts'
 import { KEEPS_RIGHTS, KEEPS_RIGHTS_IF_EMPTY, type ToLauncher } from '../../src/protocols/launcher-messages.ts'
+import { statRows } from '../unit/inputs/stat-rows.ts'
 import type { AgentSide } from './launcher-fake-agent.ts'
 import { buildLauncher, type Finished, LauncherBench, type LauncherKind } from './launcher-rig.ts'
 
@@ -439,6 +441,27 @@ scenario('reports whether paths resolve to the same files as for the agent', asy
   const answers = [0, 0, 1, 1, 1]
   assert.deepEqual(told, [...answers.entries()])
 })
+
+scenario(
+  'describes files exactly as the node does',
+  async (bench) => {
+    symlinkSync(bench.real, join(bench.work, 'link'))
+    const paths = [
+      bench.real,
+      join(bench.real, 'gcc'),
+      ...['link', 'link/gcc', 'none'].map((name) => join(bench.work, name)),
+    ]
+    let rows: Uint8Array = new Uint8Array()
+    await bench.agent(async (agent) => {
+      agent.send({ type: 'stat', paths: Buffer.from(`${paths.join('\0')}\0`) })
+      rows = (await agent.heard('stats')).rows
+      agent.send({ type: 'exit', code: 0 })
+    })
+    await bench.call(COMPILE)
+    assert.deepEqual(new Float64Array(new Uint8Array(rows).buffer), statRows(systemSyncFiles(), paths))
+  },
+  ['native'],
+)
 
 scenario('forwards all of the large output of several concurrent children', async (bench) => {
   await bench.agent(async (agent) => {

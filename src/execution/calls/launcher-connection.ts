@@ -3,6 +3,7 @@ import type { Sha256Hex } from '../../base/data/digest.ts'
 import type { PathState } from '../../base/files/path-states.ts'
 import type { RecordFailure } from '../../base/launcher/record-constants.ts'
 import type { CheckableFile } from '../../cache/store/blob-store.ts'
+import type { StatBatch } from '../../inputs/batch-checks.ts'
 import type { FromLauncher, StreamUse } from '../../protocols/launcher-messages.ts'
 import type { Suspension } from './suspension.ts'
 
@@ -69,6 +70,8 @@ export interface LauncherConnection {
   readonly pid?: number | undefined
   /** Undefined if the launcher cannot be watched. */
   readonly suspension?: Suspension | undefined
+  /** Has the launcher call `lstat`, in its own view of the files. Undefined if it cannot. */
+  readonly statBatch?: StatBatch | undefined
   /** Set if it only keeps its commands, and writes no file. */
   readonly isRecording?: boolean
   /** The files that it has been told to write and holds back, as the launcher of a part does. */

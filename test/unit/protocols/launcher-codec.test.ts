@@ -43,6 +43,7 @@ const FROM_LAUNCHER: readonly FromLauncher[] = [
 
 const TO_LAUNCHER: readonly ToLauncher[] = [
   { type: 'run', run: 3, stdout: 'send', stderr: 'discard', argv: ['/usr/bin/gcc', '-E'], env: ['A=1', 'B'] },
+  { type: 'stat', paths: Buffer.from('/usr/include\0') },
   { type: 'compare', run: 4, pathStates: ['f 1 2 /usr/bin/gcc', '-/usr/bin/as'] },
   { type: 'exec', argv: ['/usr/bin/gcc', ''] },
   { type: 'write', path: 'out/x.o', mode: 0o755, size: 2 ** 33 },

@@ -2,7 +2,6 @@ import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import type { ReadLarge } from '../../../inputs/path-table.ts'
 import type { DirectiveScan } from './directive-scan.ts'
-import type { CrawlRequest } from './header-crawl.ts'
 import type { SavedFile } from './saved-memory.ts'
 import type { CrawlThread } from './scan-ahead.ts'
 
@@ -29,13 +28,13 @@ function scanInThread(path: string): ReturnType<ScanLarge> {
   })
 }
 
-/** Starts a thread for `headerCrawl` and `statRows`. If that fails, it finds nothing, and callers do the work themselves. */
+/** Starts a thread for `headerCrawl`. If that fails, it finds nothing, and callers do the work themselves. */
 export function startCrawlThread(known: readonly string[]): CrawlThread {
-  const waiting: ((answer: unknown) => void)[] = []
+  const waiting: ((files: readonly SavedFile[]) => void)[] = []
   let worker: Worker | undefined
   const onEnd = () => {
     worker = undefined
-    for (const resolve of waiting.splice(0)) resolve(undefined)
+    for (const resolve of waiting.splice(0)) resolve([])
   }
   try {
     worker = new Worker(PROGRAM, { workerData: known })
@@ -46,15 +45,13 @@ export function startCrawlThread(known: readonly string[]): CrawlThread {
   } catch {
     // A process may be denied another thread.
   }
-  const ask = <T>(request: CrawlRequest | string) =>
-    new Promise<T | undefined>((resolve) => {
-      waiting.push((answer) => resolve(answer as T | undefined))
-      if (worker === undefined) onEnd()
-      else worker.postMessage(request)
-    })
   return {
-    crawl: async (request) => (await ask<readonly SavedFile[]>(request)) ?? [],
-    statBatch: ask<Float64Array>,
+    crawl: (request) =>
+      new Promise((resolve) => {
+        waiting.push(resolve)
+        if (worker === undefined) onEnd()
+        else worker.postMessage(request)
+      }),
     end: () => void worker?.terminate(),
   }
 }

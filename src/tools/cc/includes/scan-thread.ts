@@ -3,12 +3,10 @@ import { systemClock } from '../../../base/clock.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { systemSyncFiles } from '../../../base/files/system-sync-files.ts'
 import { INCLUDE_FILE_MAX_BYTES } from '../../../base/limits/limits.ts'
-import { statRows } from '../../../inputs/batch-checks.ts'
 import { headerCrawl } from './header-crawl.ts'
 import { scanDirectives } from './scan-directives.ts'
 
 // The program of a thread that reads, hashes and scans one file, or all that it is asked for except those in a list.
-// The second kind also checks lists of paths.
 
 const files = systemSyncFiles()
 if (typeof workerData === 'string') {
@@ -16,8 +14,5 @@ if (typeof workerData === 'string') {
   parentPort?.postMessage(bytes && { digest: sha256(bytes), bytes: bytes.length, scan: scanDirectives(bytes) })
 } else {
   const crawl = headerCrawl({ files, clock: systemClock }, workerData)
-  parentPort?.on('message', (request) => {
-    // Each check asks anew which file systems are trusted, because this thread does not see builds begin.
-    parentPort?.postMessage(typeof request === 'string' ? statRows(systemSyncFiles(), request) : crawl(request))
-  })
+  parentPort?.on('message', (request) => parentPort?.postMessage(crawl(request)))
 }

@@ -46,6 +46,7 @@ export async function planCompile(
   const tree = await compile.scan({
     after: isWholeCall ? call.began.now : call.guess?.scannedAfter,
     timeSlice: call.timeSlice,
+    statBatch: hasOtherView(components, call) ? undefined : call.launcher?.statBatch,
   })
   if (tree === undefined && hasOtherView(components, call)) {
     return { ...untouched(call, { reason: 'other-files', light: false }), subject: source }

@@ -2,6 +2,7 @@ import type { Clock } from '../../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
 import { isUnchangedSince } from '../../../base/files/settled.ts'
 import { absolutePath } from '../../../base/paths/file-name.ts'
+import { checkInBatch, type StatBatch } from '../../../inputs/batch-checks.ts'
 import { unnoted, waitUnnoted } from '../../../inputs/dependencies.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
@@ -47,6 +48,8 @@ export interface Look {
   readonly after?: number | undefined
   /** Precedes the scan. Otherwise all calls that have waited for one answer of the compiler would scan without a pause. */
   readonly timeSlice?: (() => Promise<void>) | undefined
+  /** Has the call's launcher check the known paths, so that this work is spread over all cores. */
+  readonly statBatch?: StatBatch | undefined
 }
 
 /** The context of a compile, apart from its command line. */
@@ -192,23 +195,22 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     const isPlain = !context.linked && invocation.precompiled.length === 0
     const search = { query, key, plainKey: isPlain ? sha256(JSON.stringify(query)) : key, pass }
     const find = () => this.#find(invocation, context, search)
-    if (!isPlain || !this.#components.scanAhead?.mayCheck()) return find()
-    return waitUnnoted(() => this.#checkAhead(search, context.look)).then(find)
+    const { statBatch, timeSlice } = context.look ?? {}
+    if (!isPlain || statBatch === undefined) return find()
+    return waitUnnoted(() => this.#checkAhead(search, statBatch, timeSlice)).then(find)
   }
 
-  /** Has a thread check the paths of the remembered tree, or of a draft. `#find` then has few left to check. */
-  async #checkAhead(search: TreeSearch, look: Look | undefined): Promise<void> {
+  /** Has the launcher check the paths of the remembered tree, or of a draft. `#find` then has few left to check. */
+  async #checkAhead(search: TreeSearch, statBatch: StatBatch, timeSlice: Look['timeSlice']): Promise<void> {
     const remembered = () => this.#remembered.examined(search.plainKey) ?? this.#remembered.examined(search.key)
     while (remembered() === undefined) {
       const pending = unnoted(() => this.#draft(search))
       if (pending === undefined) break
       await pending
-      await look?.timeSlice?.()
+      await timeSlice?.()
     }
     const examined = remembered()
-    if (examined === undefined) return
-    await this.#components.scanAhead?.check(examined, search.pass)
-    await look?.timeSlice?.()
+    if (examined !== undefined && (await checkInBatch(examined, search.pass, statBatch))) await timeSlice?.()
   }
 
   /** Remembers the tree that follows from the files as they were last seen, unless it has to wait for a scan. */

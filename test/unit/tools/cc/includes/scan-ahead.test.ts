@@ -3,8 +3,6 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { sha256 } from '../../../../../src/base/data/digest.ts'
-import { systemSyncFiles } from '../../../../../src/base/files/system-sync-files.ts'
-import { statRows } from '../../../../../src/inputs/batch-checks.ts'
 import { Dependencies } from '../../../../../src/inputs/dependencies.ts'
 import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import { headerCrawl } from '../../../../../src/tools/cc/includes/header-crawl.ts'
@@ -13,6 +11,7 @@ import { decodeMemory, encodeMemory } from '../../../../../src/tools/cc/includes
 import { BURST_MS, SCANS_BEFORE_THREAD, ScanAhead } from '../../../../../src/tools/cc/includes/scan-ahead.ts'
 import { keyedSearchPath } from '../../../../../src/tools/cc/includes/search-path.ts'
 import { SimClock } from '../../../../sim/clock.ts'
+import { statRows } from '../../../inputs/stat-rows.ts'
 import { treeBench, treeBenchOver } from '../trees/tree-rig.ts'
 
 const NAMES = Array.from({ length: 2 * SCANS_BEFORE_THREAD }, (_, at) => `h${at}.h`)
@@ -32,7 +31,7 @@ function project(meanwhile = () => {}) {
   const clock = new SimClock()
   const fileClock = { now: () => files.now, wallTime: () => files.now, sleep: async () => {} }
   const table = new PathTable({ files, clock: fileClock })
-  const thread = { started: 0, ended: 0, scanned: 0, checks: 0 }
+  const thread = { started: 0, ended: 0, scanned: 0 }
   const scanAhead = new ScanAhead({
     table,
     clock,
@@ -46,12 +45,6 @@ function project(meanwhile = () => {}) {
           await new Promise(setImmediate)
           meanwhile()
           return found
-        },
-        async statBatch(paths) {
-          const rows = statRows(files, paths)
-          thread.checks += 1
-          await new Promise(setImmediate)
-          return rows
         },
         end() {
           thread.ended += 1
@@ -111,20 +104,30 @@ test('a plan that waits for the thread still notes every header', async () => {
 })
 
 for (const source of ['a.c', 'b.c']) {
-  test(`the thread checks the known headers of ${source}, and the plan notes them`, async () => {
-    const { tree, table, thread } = project()
+  test(`the launcher checks the known headers of ${source}, and the plan notes them`, async ({ mock }) => {
+    const { tree, files, world } = project()
     await tree('-c', 'a.c')
-    const [examined, checks] = [table.entriesExamined, thread.checks]
+    const stat = mock.method(files, 'stat')
+    let ofLauncher = 0
+    const statBatch = mock.fn(async (paths: readonly string[]) => {
+      const before = stat.mock.callCount()
+      const rows = statRows(files, paths)
+      ofLauncher += stat.mock.callCount() - before
+      await new Promise(setImmediate)
+      return rows
+    })
+    world.look = { statBatch }
     const dependencies = new Dependencies()
     await dependencies.during(() => tree('-c', source))
     const read = dependencies.files.filter(({ content }) => content !== undefined)
-    assert.deepEqual([thread.checks - checks, dependencies.areComplete, read.length], [1, true, NAMES.length + 1])
-    assert.ok(table.entriesExamined - examined < 20)
+    assert.deepEqual([statBatch.mock.callCount(), dependencies.areComplete, read.length], [1, true, NAMES.length + 1])
+    assert.ok(stat.mock.callCount() - ofLauncher < 20)
   })
 
-  test(`a changed header of ${source} does not pass the thread's check`, async () => {
-    const { tree, files } = project()
+  test(`a changed header of ${source} does not pass the launcher's check`, async () => {
+    const { tree, files, world } = project()
     await tree('-c', 'a.c')
+    world.look = { statBatch: async (paths) => statRows(files, paths) }
     files.write(LAST, '#include "other.h"\n')
     assert.equal((await tree('-c', source)).tree.files.at(-1)?.path, '/ws/other.h')
   })
@@ -136,7 +139,6 @@ test('a real thread answers, and gives nothing once it has ended', {
   const [source, known] = [import.meta.filename, join(import.meta.dirname, 'scan-of.ts')]
   const request = { paths: [source, known], cwd: '/', searchPath: SEARCH_PATH }
   const thread = startCrawlThread([known])
-  assert.deepEqual(await thread.statBatch(source), statRows(systemSyncFiles(), source))
   const found = await thread.crawl(request).finally(thread.end)
   assert.deepEqual(
     found.map(({ digest }) => digest),

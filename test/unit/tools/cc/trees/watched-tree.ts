@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import type { InputTree } from '../../../../../src/action/input-tree.ts'
 import { sha256 } from '../../../../../src/base/data/digest.ts'
-import { BatchCheck, statRows } from '../../../../../src/inputs/batch-checks.ts'
 import { PathTable } from '../../../../../src/inputs/path-table.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../../../src/toolchain/toolchain-process.ts'
@@ -11,13 +10,14 @@ import {
   NOTHING_SAVED,
   type SavedMemory,
 } from '../../../../../src/tools/cc/includes/saved-memory.ts'
-import type { ScanHelper } from '../../../../../src/tools/cc/includes/scan-ahead.ts'
 import {
   type BuiltTree,
   createTreeBuilder,
+  type Look,
   type TreeBuilder,
   type TreeMemory,
 } from '../../../../../src/tools/cc/trees/tree-builder.ts'
+import { statRows } from '../../../inputs/stat-rows.ts'
 import type { Disk } from './disks.ts'
 import { compileOf } from './tree-rig.ts'
 
@@ -39,7 +39,7 @@ export class WatchedTree {
     this.#disk = disk
     this.#builder = builderOver(disk)
     this.#forgetful = builderOver(disk)
-    this.#drafting = builderOver(disk, NOTHING_SAVED, batchesOver(disk))
+    this.#drafting = builderOver(disk)
   }
 
   /** Builds the tree of `gcc -c w/a.c ARGS...`, run in the disk's root; fails if what was remembered shows in it. */
@@ -49,7 +49,9 @@ export class WatchedTree {
     assert.deepEqual(contentOf(remembered), contentOf(fresh), `as if nothing was remembered ${hint}`)
     // A new macro makes it a new compile, whose draft comes from the graph as it was last seen.
     for (const more of [[`-DDRAFT=${this.#drafts++}`], []]) {
-      const drafted = await buildWith(this.#drafting, this.#disk, [...args, ...more])
+      const drafted = await buildWith(this.#drafting, this.#disk, [...args, ...more], {
+        statBatch: async (paths) => statRows(this.#disk.files, paths),
+      })
       assert.deepEqual(contentOf(drafted), contentOf(fresh), `as if there was no draft ${hint}`)
     }
     this.#forgetful.forget()
@@ -78,19 +80,7 @@ export function textOf({ tree, bytes }: FitTree, path: string): string | undefin
   return found === undefined ? undefined : Buffer.from(found).toString()
 }
 
-function batchesOver({ files }: Disk): ScanHelper {
-  return {
-    pending: () => undefined,
-    mayCheck: () => true,
-    check: (paths, pass) => new BatchCheck(paths, pass).run(async (list) => statRows(files, list)),
-  }
-}
-
-function builderOver(
-  { files, clock, root }: Disk,
-  saved: SavedMemory = NOTHING_SAVED,
-  scanAhead?: ScanHelper,
-): TreeBuilder & TreeMemory {
+function builderOver({ files, clock, root }: Disk, saved: SavedMemory = NOTHING_SAVED): TreeBuilder & TreeMemory {
   const stderr = `#include "..." search starts here:\n#include <...> search starts here:\n ${root}/sys\nEnd of search list.\n`
   const processes: ToolchainProcesses = { ask: async () => ({ exitCode: 0, stdout: '', stderr }) }
   return createTreeBuilder({
@@ -99,11 +89,15 @@ function builderOver(
     processes,
     mayBeShown: () => true,
     saved,
-    scanAhead,
   })
 }
 
-async function buildWith(builder: TreeBuilder, { root }: Disk, args: readonly string[]): Promise<BuiltTree> {
+async function buildWith(
+  builder: TreeBuilder,
+  { root }: Disk,
+  args: readonly string[],
+  look?: Look,
+): Promise<BuiltTree> {
   const invocation = compileOf(['-c', 'w/a.c', ...args], root)
   return builder.build(invocation, {
     toolchain: { id: sha256('a compiler') as ToolchainId, family: 'gcc' },
@@ -111,6 +105,7 @@ async function buildWith(builder: TreeBuilder, { root }: Disk, args: readonly st
     cwd: root,
     env: new Map(),
     outputs: [invocation.output],
+    look,
   })
 }
 
