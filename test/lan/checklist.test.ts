@@ -6,6 +6,7 @@ import { type JobStatus, placeOf } from '../../src/status/job-listing.ts'
 import { describeResult } from '../lab/command.ts'
 import { compilerSeen } from '../lab/compiler-seen.ts'
 import { eventually, NotYet } from '../lab/eventually.ts'
+import { assertRecordsSurvive, MAKEFILE_OF_OBJECTS, OBJECTS } from '../lab/harmless-changes.ts'
 import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { peersOf } from '../lab/mesh.ts'
@@ -163,6 +164,14 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
       )
     })
   }
+
+  test('with these settings, launchers serve 90 % of the hits after harmless changes', async () => {
+    writeProject(onMac('daily'), 'daily', OBJECTS.length)
+    writeFileSync(onMac('daily/Makefile'), MAKEFILE_OF_OBJECTS)
+    const inProject = (command: string) => run('mac', `cd daily; ${command}`)
+    assert.match(await inProject('hgbuild make -j4'), /compatible/)
+    await assertRecordsSurvive({ home: host('mac').home, run: inProject }, 1)
+  })
 })
 
 /** The machine that is lost during a step's build. */
@@ -193,12 +202,12 @@ function patternOf(line: string): RegExp {
 }
 
 /** A project that any of the three recipes builds. Its sources are just large enough to be worth sending. */
-function writeProject(folder: string, name: string): void {
+function writeProject(folder: string, name: string, sources = SOURCES): void {
   mkdirSync(folder)
   writeFileSync(join(folder, 'Makefile'), MAKEFILE)
   writeFileSync(join(folder, 'configure.ac'), `AC_INIT([${name}], [1])\nAC_OUTPUT\n`)
   writeFileSync(join(folder, 'configure'), '#!/bin/sh\n', { mode: 0o755 })
-  for (let part = 0; part < SOURCES; part++) {
+  for (let part = 0; part < sources; part++) {
     const functions = Array.from(
       { length: 100 },
       (_, at) => `int ${name}_${part}_${at}(int *a, int n) { int s = 0; while (n--) s += a[n] * ${at}; return s; }\n`,
