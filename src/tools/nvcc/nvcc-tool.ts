@@ -3,6 +3,7 @@ import { inFolder } from '../../base/paths/file-name.ts'
 import { subjectOf } from '../../base/programs/tool-names.ts'
 import { whyNotStored } from '../../cache/cacheable.ts'
 import { InputCheck } from '../../cache/inputs/input-check.ts'
+import type { FoundElsewhere } from '../../cache/previous-actions.ts'
 import { UNPROVEN, uncachedFor } from '../../cache/uncached.ts'
 import type { CachingPlan } from '../../contract/action.ts'
 import type { Described, Planned, Tool, Untouched } from '../../contract/tool.ts'
@@ -54,7 +55,8 @@ async function plan(
   const { toolchain, args, cwd, env, outputs } = description
   const { source, output } = command
   const { invocation } = runs[0]
-  const identity = { ...identityOf(description), key: scanned.key, step: { cwd, source, output } }
+  const advice = (found: FoundElsewhere) => (found === 'nothing' ? undefined : scanned.binding)
+  const identity = { ...identityOf(description), key: scanned.key, step: { cwd, source, output, advice } }
   const messages = messagesOf(components.launcherPath, call, identity)
   call.times.treeMs = components.clock.now() - call.began.now
   return {

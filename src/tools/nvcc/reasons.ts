@@ -69,6 +69,11 @@ export const NVCC_REASONS = {
   misses: CC_REASONS.misses,
   reworded: {
     'not-a-compile': { why: 'it links, queries nvcc, or only preprocesses' },
+    'no-toolchain': {
+      why: 'no other machine offered this CUDA toolkit or host compiler',
+      remedy:
+        'A peer that has the toolkit offers it a few seconds after its first use in the mesh. For other peers, see docs/cuda.md.',
+    },
     'unknown-language': { why: 'its source is not CUDA', remedy: SEE_MANUAL },
     'unknown-option': { why: 'it has an option whose inputs and outputs are not known' },
     'host-specific': {

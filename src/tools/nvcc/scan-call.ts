@@ -3,6 +3,7 @@ import { isProcessPath } from '../../base/paths/process-path.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { type InputPaths, joinPaths, pathsIn } from '../../cache/inputs/input-paths.ts'
+import type { SharingAdvice } from '../../cache/miss-reason.ts'
 import { type Call, hasOtherView } from '../../execution/calls/call.ts'
 import type { TreeShipment } from '../../execution/remote/shipment.ts'
 import { noting } from '../../inputs/dependencies.ts'
@@ -16,7 +17,7 @@ import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
 import { refusedVariable } from '../cc/calls/refused-environment.ts'
 import type { CcComponents } from '../cc/components.ts'
 import { type ActionDescription, actionKey } from '../cc/keys/action-key.ts'
-import { actionOf } from '../cc/plans/tree-packer.ts'
+import { actionOf, type TreePacker } from '../cc/plans/tree-packer.ts'
 import type { DryRun } from './dry-run.ts'
 import { type HostRun, scanHostRuns } from './host-compiler.ts'
 import { DEVICE_QUERY, type NativeArchitectures } from './native.ts'
@@ -24,10 +25,11 @@ import { type NvccCommand, parseNvccCommand, type Refusal } from './nvcc-command
 import type { NvccQueries } from './nvcc-queries.ts'
 import { filesOf, type Part, partOf, partsInUse } from './toolkit.ts'
 import { keyedVariables, refusedNvccVariable } from './variables.ts'
-import { ignoresDirectory, withoutDirectory } from './working-directory.ts'
+import { directoryObstacle, withoutDirectory } from './working-directory.ts'
 
 export type NvccComponents = CcComponents & {
   readonly toolchains: Pick<ToolchainRegistry, 'ofProgram' | 'partsOf'>
+  readonly treePacker: Pick<TreePacker, 'sharesDebugInfo'>
   readonly launcherPath: string | undefined
   readonly cache: Pick<CompileCache, 'distrusted'>
   readonly dispatcher: Pick<Dispatcher, 'slotsFor'>
@@ -45,6 +47,8 @@ export interface ScannedCall {
   readonly parts: readonly string[]
   /** That of `description`, without the working directory if that does not matter. */
   readonly key: ActionKey
+  /** Why the working directory matters, if it does. */
+  readonly binding: SharingAdvice | undefined
   readonly architectures: number
   /** For `-arch=native`, the images of device code that the key stands for. */
   readonly nativeImages: readonly number[] | undefined
@@ -85,8 +89,16 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   const shipment = joinedShipment(compiler, runs)
   // As a variable, a miss is explained by a changed environment.
   const devices = native ? [`${DEVICE_QUERY}=${native.answer}`] : []
-  const isMovable = ignoresDirectory(command, runs, toolchain.target)
-  const keyOf = (each: ActionDescription) => actionKey(isMovable ? withoutDirectory(each) : each)
+  const sharesDebugInfo = components.treePacker.sharesDebugInfo(env)
+  const pass = components.table.passes.after(call.began.now)
+  const binding = directoryObstacle(components.table, {
+    command,
+    runs,
+    target: toolchain.target,
+    sharesDebugInfo,
+    pass,
+  })
+  const keyOf = (each: ActionDescription) => actionKey(binding === undefined ? withoutDirectory(each) : each)
   const description = {
     ...{ toolchain: toolchain.id, compiler, cwd, args, tree: shipment.tree },
     env: [...keyed.map((name) => `${name}=${env.get(name)}`), ...(described[0]?.env ?? []), ...devices],
@@ -105,7 +117,7 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   const architectures = dryRun.preprocessing.length - 1
   const nativeImages = native && dryRun.images
   const key = keyOf(description)
-  return { command, toolchain, parts, key, architectures, nativeImages, runs, shipment, description, inputs }
+  return { command, toolchain, parts, key, binding, architectures, nativeImages, runs, shipment, description, inputs }
 }
 
 /** Checks a call's command line, environment and toolkit. `keyed` names the variables that nvcc reads. */

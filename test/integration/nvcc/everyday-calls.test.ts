@@ -14,6 +14,7 @@ test('the calls of everyday builds are cached', { skip }, async (t) => {
     'a.cu': `#include "a.h"\n${KERNEL}`,
     'a.h': '',
     'b.h': '',
+    'made.h': '#line 1 "made.in"\n__global__ void made(int *a) { *a = 1; }\n',
     'warns.cu': `${KERNEL}void warns() { int unused; }\n`,
     'host.cpp': 'int twice(int n) { return 2 * n; }\n',
     'host.c': 'int half(int n) { return n / 2; }\n',
@@ -64,18 +65,36 @@ test('the calls of everyday builds are cached', { skip }, async (t) => {
     assert.deepEqual([await linkOf('host'), await linkOf('private')], ['no-peers', 'local-only'])
   })
 
+  const placeIn = async (directory: string, options = '', ofHgbuild = '') => {
+    const call = `nvcc -arch=sm_80 ${options} -MD -c ${folder.path}/p/a.cu -o a.o && mv a.o a.d ..`
+    const run = (prefix: string) => folder.plain(`mkdir -p ${directory} && cd ${directory} && ${prefix} ${call}`)
+    const ours = await run(`hgbuild -q ${ofHgbuild}`)
+    const place = await placeOf(`${folder.path}/p/a.cu`)
+    if (place === 'cache') assert.deepEqual(ours, await run(''))
+    return place
+  }
+
   await t.test('in a new build directory, unless a relative path is searched', async () => {
-    const placeIn = async (directory: string, options = '') => {
-      const call = `nvcc -arch=sm_80 ${options} -MD -c ${folder.path}/p/a.cu -o a.o && mv a.o a.d ..`
-      const run = (prefix: string) => folder.plain(`mkdir -p ${directory} && cd ${directory} && ${prefix} ${call}`)
-      const ours = await run('hgbuild -q')
-      const place = await placeOf(`${folder.path}/p/a.cu`)
-      if (place === 'cache') assert.deepEqual(ours, await run(''))
-      return place
-    }
     assert.deepEqual([await placeIn('one'), await placeIn('other')], ['cuda', 'cache'])
     assert.deepEqual([await placeIn('one', '-I..'), await placeIn('other', '-I..')], ['cuda', 'cuda'])
     assert.equal(await placeOf(`${folder.path}/p/a.cu: cicc for compute_80`), 'cache')
+  })
+
+  await t.test('there also with line tables, unless they name it', async () => {
+    assert.deepEqual([await placeIn('one', '-lineinfo'), await placeIn('other', '-lineinfo')], ['cuda', 'cache'])
+    await folder.run('touch', '-t', '200101010000', 'p/a.cu')
+    assert.equal(await placeIn('other', '-lineinfo'), 'cuda', 'they hold the time of the source')
+    const renamed = `-lineinfo -include ${folder.path}/p/made.h`
+    assert.deepEqual([await placeIn('one', renamed), await placeIn('other', renamed)], ['cuda', 'cuda'])
+    assert.match(await folder.hg('why', `${folder.path}/p/a.cu`), /#line.*made\.h.*--shared-debug-info/s)
+  })
+
+  await t.test('there with debug information for the host, only if that may be shared', async () => {
+    const sharing = (directory: string) => placeIn(directory, '-g', '--shared-debug-info')
+    assert.deepEqual(
+      [await sharing('one'), await sharing('other'), await placeIn('other', '-g')],
+      ['cuda', 'cache', 'cuda'],
+    )
   })
 
   await t.test('at a terminal with its colours, and in a pipe without them', async () => {

@@ -92,6 +92,11 @@ export class TreePacker {
     this.#components = components
   }
 
+  /** Whether a call accepts debug information that names another build's directories. */
+  sharesDebugInfo(env: ReadonlyMap<string, string>): boolean {
+    return this.#components.sharesDebugInfo || env.get('HG_DEBUG_INFO') === 'shared'
+  }
+
   /** Undefined if only a preprocessor could list the inputs, or no worker would take them. */
   async pack(job: TreeJob): Promise<PackedTree | undefined> {
     const packed = await this.#pack(job, treeArguments(job.invocation), 'apart')
@@ -141,7 +146,7 @@ export class TreePacker {
     }
     if (randomNames?.length && !mayBeRenamed(job, randomNames, built)) return undefined
     const { precompiled } = this.#components
-    const sharesDebugInfo = this.#components.sharesDebugInfo || env.get('HG_DEBUG_INFO') === 'shared'
+    const sharesDebugInfo = this.sharesDebugInfo(env)
     // A local-only action may itself be making a precompiled header, and would then wait for itself.
     const tree = await (localOnly ? precompiled.marked(built.tree) : precompiled.markedInTime(built.tree))
     const recordsTime = linked || outputs.some(isModuleInterface)
