@@ -15,6 +15,7 @@ import {
   utimesSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { crc32 } from 'node:zlib'
 import type { Clock } from '../../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../../base/data/digest.ts'
 import { ifThere } from '../../base/files/if-there.ts'
@@ -22,7 +23,7 @@ import { makeFolder } from '../../base/files/make-folder.ts'
 import { wrapperRecord } from '../../base/launcher/wrapper-record.ts'
 import type { Random } from '../../base/random.ts'
 import { stampFile } from '../../toolchain/toolchain-files.ts'
-import { isWrappedName } from './compiler-commands.ts'
+import { isCompilerName, isWrappedName } from './compiler-commands.ts'
 import { isProgram } from './programs-in-path.ts'
 
 export interface WrapperFilesComponents {
@@ -169,8 +170,11 @@ export function setTime(file: string, compilers: readonly string[]): void {
   if (time !== undefined) utimesSync(file, time, time)
 }
 
+/** A new machine's first build waits for this. So large programs such as cmake get a checksum that is ten times as fast. */
 function contentOf(file: string): string {
-  return ifThere(() => sha256(readFileSync(file))) ?? stampOf([file]) // It may be executable but not readable.
+  const bytes = ifThere(() => readFileSync(file))
+  if (bytes === undefined) return stampOf([file]) // It may be executable but not readable.
+  return isCompilerName(file) ? sha256(bytes) : `${bytes.length} ${crc32(bytes)}`
 }
 
 const PREFIX = 'launcher-'
