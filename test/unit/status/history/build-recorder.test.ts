@@ -57,7 +57,7 @@ test('a build remembers what kept each peer from helping', async (t) => {
   const text = buildText(recorder.explainLast() ?? assert.fail(), clock.wallTime())
   for (const line of [
     /failed after 2\.0 s/,
-    /^mac \* +1 +1 +100 %/m,
+    /^mac \* +1 core +1 +100 %/m,
     /^laptop .* on battery$/m,
     /^pi .* lacked this/m,
     /^pc .* stayed on mac$/m,
