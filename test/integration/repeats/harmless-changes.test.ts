@@ -69,3 +69,21 @@ test('records survive a new container, unless a file differs there', {
   await folder.run('gcc', '-c', 'image/b.c', 'image/c.c')
   assert.deepEqual(ours, folder.take('b.o', 'c.o'))
 })
+
+test('a terminal is no harmless change for CodeView, which records the option for colours', { skip }, async (t) => {
+  const folder = new RepeatFolder(t, { 'a.c': 'int a;\n' })
+  const compile = 'clang --target=x86_64-pc-windows-msvc -mno-incremental-linker-compatible -g -c a.c'
+  const places = [
+    (command: string) => `TERM=xterm script -qec '${command}' /dev/null`,
+    (command: string) => `TERM=xterm ${command}`,
+  ]
+  const objects: Buffer[] = []
+  for (const place of places) {
+    await folder.shell(place(compile))
+    const plain = folder.take('a.o')
+    await folder.assertRepeated(place(`hgbuild ${compile}`), 1)
+    assert.deepEqual(folder.take('a.o'), plain)
+    objects.push(...plain)
+  }
+  assert.notDeepEqual(objects[0], objects[1])
+})

@@ -84,3 +84,8 @@ export function redirected(invocation: CompileInvocation, prefix: string, inputL
   ]
   return { args, paths: dependency === undefined ? [object] : [object, rule] }
 }
+
+/** Whether a compile writes CodeView, which records the front end's options, even the colours that it uses at a terminal. */
+export function writesCodeView({ args, options }: CompileInvocation, target: string): boolean {
+  return args.includes('-gcodeview') || (effectsOf(options).hasDebugInfo && mayTargetMsvc(target, args))
+}

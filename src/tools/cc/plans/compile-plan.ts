@@ -20,7 +20,7 @@ import { usesTemporaryDirectory } from '../keys/temporary-directories.ts'
 import { isExact } from '../preprocessed/preprocess.ts'
 import type { Decision } from '../toolchain/driver-decisions.ts'
 import { ltoCompilerFor, programsFor } from '../toolchain/needed-programs.ts'
-import { comparisonOf } from './comparison.ts'
+import { comparisonOf, writesCodeView } from './comparison.ts'
 import { withCompatible } from './compatible-plan.ts'
 import { linkObject, writeOutputs } from './delivery.ts'
 import { readerOf } from './diagnostics.ts'
@@ -75,7 +75,7 @@ export async function planCompile(
     subject: source,
     isCompile: true,
     isStateless: true,
-    terminalAffectsOnlyMessages: true,
+    terminalAffectsOnlyMessages: !writesCodeView(invocation, toolchain.target),
     action: {
       ...action,
       identity: identity && { ...identity, step: { cwd: hello.cwd, source, output, advice: identity.advice } },

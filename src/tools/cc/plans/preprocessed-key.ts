@@ -24,7 +24,7 @@ import { environmentFacts } from '../toolchain/environment-effects.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
 import { queryPreprocessor } from './input-queries.ts'
 import { asClangLists } from './reported-inputs.ts'
-import type { TreeJob } from './tree-packer.ts'
+import { type TreeJob, terminalFacts } from './tree-packer.ts'
 
 /** A compile as its preprocessor describes it. */
 export interface PreprocessedKey {
@@ -41,7 +41,7 @@ export interface PreprocessedKey {
 export async function preprocessedKey(
   components: CcComponents,
   call: Call,
-  { invocation, toolchain, shippedEnv }: TreeJob,
+  { invocation, toolchain, shippedEnv, format }: TreeJob,
   signal: AbortSignal,
 ): Promise<PreprocessedKey | Uncached> {
   const { source, language, modules } = invocation
@@ -85,6 +85,7 @@ export async function preprocessedKey(
     invocation.processor ?? '',
     ...environmentFacts(invocation),
     ...vouchedFacts(invocation.options),
+    ...terminalFacts({ invocation, toolchain, format }),
   ]
   const command = { toolchain: toolchain.id, compiler, cwd, env: shippedEnv, ...treeArguments(invocation) }
   const tree = { files: inputs.files(), links: [], folders: [] }

@@ -26,7 +26,7 @@ import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { Frontend } from '../trees/frontend.ts'
 import { localOnlyArguments, type TreeArguments, treeArguments } from '../trees/tree-arguments.ts'
 import type { Look, TreeBuilder, TreeContext } from '../trees/tree-builder.ts'
-import { mayBeRedirected } from './comparison.ts'
+import { mayBeRedirected, writesCodeView } from './comparison.ts'
 import { type CompileTimeComponents, compileTime } from './compile-time.ts'
 
 export interface TreePackerComponents extends CompileTimeComponents {
@@ -175,6 +175,7 @@ export class TreePacker {
         ...absoluteLookups,
         ...environmentFacts(invocation),
         ...vouchedFacts(invocation.options),
+        ...terminalFacts(job),
         ...(invocation.processor ? [invocation.processor] : []),
         ...(decision?.gcc ? [decision.digest] : []),
         ...(built.linkerSettings ? [built.linkerSettings] : []),
@@ -217,6 +218,15 @@ function mayBeRenamed({ invocation, toolchain, hello }: TreeJob, names: RandomNa
   if (isOnlyInOutput && writesOneFile && mayBeRedirected(invocation, toolchain.target)) return true
   const keepsLengths = names.every(([name, placeholder]) => name.length === placeholder.length)
   return keepsLengths && recordsNamesLiterally(invocation, naming)
+}
+
+/** The options that a terminal adds to a compile, if its object records them. */
+export function terminalFacts({
+  invocation,
+  toolchain,
+  format,
+}: Pick<TreeJob, 'invocation' | 'toolchain' | 'format'>): readonly string[] {
+  return writesCodeView(invocation, toolchain.target) ? (format?.args ?? ['unknown format']) : []
 }
 
 /** The plain format is left out of requests. */
