@@ -121,4 +121,5 @@ async function main(): Promise<void> {
   endAs(ending)
 }
 
+process.exitCode = 1 // Node would report success if `main` were left waiting for nothing.
 void main()
