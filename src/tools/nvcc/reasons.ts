@@ -14,7 +14,8 @@ const OWN = {
     why: 'nvcc itself always runs locally, and only its slow steps go to other machines',
     brief: 'CUDA compiles',
     one: 'CUDA compile',
-    remedy: 'No action needed: the same call will come from the cache.',
+    remedy:
+      'No action needed: the same call will come from the cache. `hg why` without a file explains any steps that stayed local.',
     isExpected: true,
   },
   'cuda-in-one-piece': {
