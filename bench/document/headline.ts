@@ -21,8 +21,6 @@ const HEADLINES: readonly Headline[] = [
     rival: 'plain',
     rivalName: 'plain make',
   })),
-  { work: 'curl from scratch on the simulated desk', suite: 'desk-curl', table: cold, rival: 'distcc' },
-  { work: 'CPython from scratch on the simulated desk', suite: 'desk-cpython', table: cold, rival: 'distcc' },
   {
     work: 'Linux’s tinyconfig from scratch, with `-j2`',
     suite: 'linux',
@@ -31,15 +29,29 @@ const HEADLINES: readonly Headline[] = [
     rivalName: 'distcc with `-j6`',
   },
   {
-    work: '300 sources of LLVM from the cache (replayed)',
+    work: 'a first `pip install` of Brotli on three machines',
+    suite: 'packages',
+    table: '`pip install`, first time, on three machines',
+    rival: 'plain',
+    rivalName: 'plain pip',
+  },
+  {
+    work: 'a repeated build of 300 sources of LLVM (replayed)',
     suite: 'replay-costs',
     table: 'wall time for all hits of LLVM with `-j2`',
     rival: 'ccache',
   },
   {
-    work: 'the client’s CPU time for a new object of 10 MB (replayed)',
-    suite: 'replay-costs',
-    table: 'a new object of 10 MB',
+    work: 'a colleague’s results for 60 sources of LLVM',
+    suite: 'first-hits',
+    table: 'from a peer or Redis',
+    rival: 'ccache',
+    rivalName: 'ccache with Redis',
+  },
+  {
+    work: 'a CI job with those results in an archive',
+    suite: 'first-hits',
+    table: 'a whole CI job with an archive',
     rival: 'ccache',
   },
 ]

@@ -142,7 +142,7 @@ describe('the document', () => {
     const result = { ...RESULT, tables: [{ ...TABLE, title: 'from scratch', rows }] }
     assert.match(benchDocument([suite], [result], files), /in 2 rounds \(distcc in 1\)\./)
     const header = '|Work|hybridgrid|Compared with|Relative time|Rounds|\n|---|--:|---|--:|--:|\n'
-    assert.match(withHeadline(header, [{ ...result, suite: 'desk-curl' }]), /\|0\.55\|1\|\n$/)
+    assert.match(withHeadline(header, [{ ...result, suite: 'linux' }]), /\|0\.55\|1\|\n$/)
   })
 
   test('names suites that were never measured', () => {
@@ -162,11 +162,11 @@ describe('the document', () => {
 
 test("the README's table has two digits, and only work that was measured", () => {
   const header = '|Work|hybridgrid|Compared with|Relative time|Rounds|\n|---|--:|---|--:|--:|\n'
-  const rows = [row('distcc', [495, 495]), row('icecc', [40]), row('hybridgrid', [297, 297])]
+  const rows = [row('plain', [495, 495]), row('icecc', [40]), row('hybridgrid', [297, 297])]
   const curl = { ...RESULT, suite: 'desk-curl', tables: [{ ...TABLE, title: 'from scratch', unit: 's', rows }] }
   assert.equal(
     withHeadline(`Before\n\n${header}|old|1|2|3|\n\nAfter\n`, [curl]),
-    `Before\n\n${header}|curl from scratch on the simulated desk|300 s|distcc, 500 s|0.60|2|\n\nAfter\n`,
+    `Before\n\n${header}|curl from scratch on the simulated desk|300 s|plain make, 500 s|0.60|2|\n\nAfter\n`,
   )
 })
 
