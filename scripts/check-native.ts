@@ -19,9 +19,10 @@ const COMPILERS: readonly (readonly [NodeJS.Platform, string, ...string[]])[] = 
   ['darwin', zigHere() ?? 'zig', 'cc', '-target', 'aarch64-macos'],
 ]
 
-/** The sources that are not part of the package. Those of the tests are for Linux. */
+/** The sources that are not part of the package. Those of the tests are for Linux, except one. */
 const OTHER_SOURCES = ['examples/*/src/*.c', ...(process.platform === 'linux' ? ['test/**/*.c'] : [])]
-const OTHER_FLAGS = ['-c', '-std=gnu11', `-I${join(PACKAGE, 'examples/hello-mesh/include')}`, '-DCORES=1']
+const FOR_WINE = ['test/lab/pc/clang.c']
+const OTHER_FLAGS = ['-c', '-std=gnu11', `-I${join(PACKAGE, 'examples/hello-mesh/include')}`, '-DCORES=1', '-DTOOLS=""']
 
 const folder = mkdtempSync(join(tmpdir(), 'hg-native-'))
 try {
@@ -32,7 +33,7 @@ try {
     const strict = [[program, ...args, '-Werror']]
     const target: NativeTarget = { platform, compilers: { program: strict, library: strict } }
     await buildNativePrograms(PACKAGE, folder, report, target)
-    for (const source of index === 0 ? globSync(OTHER_SOURCES, { cwd: PACKAGE }) : [])
+    for (const source of index === 0 ? globSync(OTHER_SOURCES, { cwd: PACKAGE, exclude: FOR_WINE }) : [])
       report(await compileNative([...OTHER_FLAGS, join(PACKAGE, source)], join(folder, 'other.o'), 'program', target))
   }
 } finally {

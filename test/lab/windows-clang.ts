@@ -22,7 +22,7 @@ export async function installWindowsClang(programFiles: string): Promise<void> {
   copyFileSync(join(CURRENT_LLVM_ROOT, 'bin/clang'), join(linux, 'clang'))
   symlinkSync('clang', join(linux, 'clang++'))
   copyFileSync(join(SOURCES, 'clang.sh'), join(linux, 'clang.sh'))
-  await mustRun(['gcc', '-shared', '-fPIC', '-w', join(SOURCES, 'drives.c'), '-o', join(linux, 'drives.so')])
+  await mustRun(['gcc', '-shared', '-fPIC', join(SOURCES, 'drives.c'), '-o', join(linux, 'drives.so')])
   const script = `-DSCRIPT="${join(linux, 'clang.sh')}"`
   await mustRun(['x86_64-w64-mingw32-gcc', '-municode', script, join(SOURCES, 'clang.c'), '-o', join(bin, 'clang.exe')])
   copyFileSync(join(bin, 'clang.exe'), join(bin, 'clang++.exe'))
