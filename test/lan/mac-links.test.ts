@@ -140,6 +140,20 @@ suite('links on the simulated Mac', { skip: macMissing() }, () => {
     })
   }
 
+  test("the C++ driver's links are cached too", async () => {
+    const script = 'cc -O3 -flto -g -c main.c; cc -g -c native.c member.c; ar rcs lib/libmember.a member.o'
+    // The SDK has no C++ library, and the linker gets a name of its own for the log.
+    const folder = await project(
+      'cxx',
+      SMALL,
+      `${script}; cp -rs ${MAC_TOOLS}/SDK .; cp lib/libstub.tbd SDK/usr/lib/libc++.tbd; ln -s ${MAC_TOOLS}/bin/ld64.lld .`,
+    )
+    const command = `c++ -isysroot ${folder}/SDK --ld-path=${folder}/ld64.lld ${SMALL_LINK}`
+    assert.equal(await link(folder, command), 'linker')
+    assert.match(await verdictOn(folder), /passed its probe/)
+    assert.equal(await link(folder, command), 'cache')
+  })
+
   test('a library that only an object asks for is in the key', async () => {
     const files = { ...SMALL, 'auto.s': '.linker_option "-lmember"\n' }
     const script = 'cc -O3 -flto -c main.c; cc -c native.c member.c other.c auto.s; ar rcs lib/libmember.a member.o'

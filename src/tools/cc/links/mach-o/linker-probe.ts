@@ -64,8 +64,9 @@ class LinkerProbe {
     const cwd = this.#folder
     for (const [name, text] of Object.entries(SOURCES)) await writeFile(join(cwd, name), text)
     for (const name of ['first', 'second']) await mkdir(join(cwd, name))
-    await this.#drive('-c', '-g', '-O3', '-flto', 'main.c')
-    await this.#drive('-c', '-g', 'native.c', 'member.c', 'changed.c')
+    // A C++ driver would otherwise compile them as C++, and mangle `puts`.
+    await this.#drive('-x', 'c', '-c', '-g', '-O3', '-flto', 'main.c')
+    await this.#drive('-x', 'c', '-c', '-g', 'native.c', 'member.c', 'changed.c')
     const ar = (await this.#drive('-print-prog-name=ar')).trim()
     await this.#prepare(ar, TIMES[0])
     const env = new Map(Object.entries(this.#env))
