@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { globSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from 'node:fs'
+import { copyFileSync, globSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { MAC_TOOLS, macToolsMissing } from '../setup/mac-tools.ts'
 import type { HostSystem } from './host.ts'
@@ -33,14 +33,16 @@ export const IDLE_CORES = { SIMULATED_LOAD: 'idle' } as const
  *
  * The kernel, the shell and the other programs remain Linux's. The compiler is Debian's clang, and what it links cannot be run.
  * darwin.js therefore fakes the run of the probes that qualify a compatible compiler.
+ *
+ * With the `shim` of command-line-tools.ts, the compiler is a current clang that also has a C++ library.
  */
-export function simulatedMac(folder: string): HostSystem {
+export function simulatedMac(folder: string, shim?: string): HostSystem {
   const system = join(folder, '.system')
   const program = installHybridgrid(join(system, 'hybridgrid'))
   return {
     home: join(folder, 'Library/Application Support/hybridgrid'),
     env: { PATH: `${program}/bin:/usr/bin:/bin:/usr/sbin:/sbin`, ...ITERM2 },
-    mounts: replaceUsrBin(system),
+    mounts: replaceUsrBin(system, shim),
   }
 }
 
@@ -89,8 +91,10 @@ function installHybridgrid(folder: string, launcherFlags: readonly string[] = []
 const LINUX_TOOLCHAIN =
   /(^|-)(gcc|g\+\+|cc|c\+\+|cpp|clang|clang\+\+|c89|c99|ld|as|gmake|ccache|sccache)([-.]|$)|-linux-|-mingw32-/
 
+const COMPILERS = ['cc', 'c++', 'gcc', 'g++', 'clang', 'clang++']
+
 /** Fills a folder with links to this machine's programs and the Mac's tools. Returns the mounts that put it at /usr/bin. */
-function replaceUsrBin(system: string): HostSystem['mounts'] {
+function replaceUsrBin(system: string, shim: string | undefined): HostSystem['mounts'] {
   const [bin, original] = [join(system, 'bin'), join(system, 'linux-bin')]
   for (const folder of [bin, original]) mkdirSync(folder)
   const links = new Map<string, string>()
@@ -102,7 +106,10 @@ function replaceUsrBin(system: string): HostSystem['mounts'] {
   for (const name of readdirSync(join(MAC_TOOLS, 'bin'))) {
     if (!name.endsWith('.cfg')) links.set(name, join(MAC_TOOLS, 'bin', name))
   }
-  for (const [name, target] of links) symlinkSync(target, join(bin, name))
+  for (const [name, target] of links) {
+    if (shim !== undefined && COMPILERS.includes(name)) copyFileSync(shim, join(bin, name))
+    else symlinkSync(target, join(bin, name))
+  }
   return [
     ['/usr/bin', original],
     [bin, '/usr/bin'],

@@ -1,4 +1,4 @@
-/** The major version of clang on the three machines of the desk. Debian 12 and 13 both have packages of it. */
+/** The major version of clang on the desk's Mac and PC. Debian 12 and 13 both have packages of it. */
 export const CURRENT_LLVM = 22
 
 /** Where Debian installs that version. */

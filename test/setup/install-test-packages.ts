@@ -1,5 +1,6 @@
 import { installAppleLinker } from './apple-linker.ts'
 import { condaForgeObstacle, installBuildTools } from './build-tools.ts'
+import { installCommandLineTools } from './command-line-tools.ts'
 import { installCuda } from './cuda-toolkit.ts'
 import { CURRENT_LLVM } from './current-llvm.ts'
 import { debianMachinesObstacle, installDebianMachines } from './debian-machines.ts'
@@ -8,6 +9,7 @@ import { installObstacle, installPackages, missingPrograms, packagesObstacle } f
 import { installMacTools, macToolsObstacle } from './mac-tools.ts'
 import { installNewerTools } from './newer-tools.ts'
 import { installNewestCompilers, newestCompilersObstacle } from './newest-compilers.ts'
+import { installPiImage } from './pi-image.ts'
 import { preparePackages, preparingObstacle } from './prepared-packages.ts'
 import { installRust } from './rust-toolchain.ts'
 import { installStorageTools } from './storage-tools.ts'
@@ -62,6 +64,11 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   'arm-none-eabi-gcc': ['gcc-arm-none-eabi libnewlib-dev picolibc-arm-none-eabi', INTEGRATION],
   'avr-gcc': ['gcc-avr', INTEGRATION],
   [`clang-${CURRENT_LLVM}`]: [`clang-${CURRENT_LLVM}`, DESK],
+  [`ld64.lld-${CURRENT_LLVM}`]: [`lld-${CURRENT_LLVM}`, DESK],
+  'qemu-system-aarch64': ['qemu-system-arm', DESK],
+  'mkfs.ext4': ['e2fsprogs', DESK],
+  cpio: ['cpio', DESK],
+  unzip: ['unzip', DESK],
   zstd: ['zstd', DESK],
 }
 
@@ -91,7 +98,12 @@ const TOOLS: readonly Requirement[] = [
     install: preparePackages,
     obstacle: preparingObstacle,
   },
-  { name: 'the tools of the simulated Mac', levels: BOTH, install: installMacTools, obstacle: macToolsObstacle },
+  {
+    name: 'the tools of the simulated Mac',
+    levels: [...BOTH, ...DESK],
+    install: installMacTools,
+    obstacle: macToolsObstacle,
+  },
   { name: 'Rust', levels: INTEGRATION, install: installRust, obstacle: condaForgeObstacle },
   { name: 'pip and uv', levels: BOTH, install: installPipAndUv, obstacle: condaForgeObstacle },
   { name: 'nvcc', levels: INTEGRATION, install: installCuda, obstacle: condaForgeObstacle },
@@ -103,6 +115,13 @@ const TOOLS: readonly Requirement[] = [
     install: installDebianMachines,
     obstacle: debianMachinesObstacle,
   },
+  {
+    name: 'a current clang for the simulated Mac',
+    levels: DESK,
+    install: installCommandLineTools,
+    obstacle: condaForgeObstacle,
+  },
+  { name: 'the system of the emulated Pi', levels: DESK, install: installPiImage, obstacle: unpackingObstacle },
 ]
 
 /** What these levels need, in the order of installation. */

@@ -62,7 +62,7 @@ async function install(): Promise<void> {
 }
 
 /** zig ships the C headers of macOS and the list of libSystem's symbols. It has no C++ library for it. */
-function addSdk(sdk: string): void {
+export function addSdk(sdk: string): void {
   cpSync(zigFile('libc/include/any-macos-any'), join(sdk, 'usr/include'), { recursive: true })
   copyFileSync(zigFile('libc/darwin/libSystem.tbd'), join(sdk, 'usr/lib/libSystem.tbd'))
   for (const name of ['c', 'm', 'dl', 'pthread']) symlinkSync('libSystem.tbd', join(sdk, `usr/lib/lib${name}.tbd`))

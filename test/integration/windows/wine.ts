@@ -16,8 +16,8 @@ import { join } from 'node:path'
 import { fillPackage } from '../../../scripts/packages/fill-package.ts'
 import { PACKAGE_TARGETS } from '../../../scripts/packages/package-targets.ts'
 import { agentAddress } from '../../../src/base/launcher/agent-address.ts'
-import { encodeFromLauncher } from '../../../src/protocols/launcher-codec.ts'
 import { type CommandOptions, describeResult, type Running, startCommand } from '../../lab/command.ts'
+import { flushScript } from '../../lab/flush-script.ts'
 import { packagesMissing, WINE } from '../../setup/prepared-packages.ts'
 import { windowsCompiler } from '../../setup/windows-compiler.ts'
 import { windowsMake } from '../../setup/windows-make.ts'
@@ -124,9 +124,7 @@ export class WindowsMachine {
 
   /** Has a node finish its deferred work. Only a program inside Wine can reach its pipe. */
   async flush(node: string): Promise<void> {
-    const pipe = JSON.stringify(agentAddress(`X:\\home\\${node}`, 'win32'))
-    const request = [...encodeFromLauncher({ type: 'query', name: 'flush', json: '' })]
-    const script = `require('net').connect(${pipe}).on('data', (data) => console.log(String(data))).write(Buffer.from([${request}]))`
+    const script = flushScript(agentAddress(`X:\\home\\${node}`, 'win32'))
     writeFileSync(join(this.#folder, 'x/flush.cjs'), script)
     const { stdout, stderr } = await this.run('P:\\node_modules\\node\\bin\\node.exe X:\\flush.cjs')
     assert.match(stdout, /"flushed":true/, stderr)
