@@ -19,8 +19,15 @@ export const HASH_NOW_MAX_BYTES = 128 * 1024
 export async function checksums(bytes: Uint8Array): Promise<Checksums> {
   // A process may be denied another thread.
   const computed = bytes.length > HASH_NOW_MAX_BYTES ? await thread.hash(bytes).catch(() => undefined) : undefined
-  return computed ?? { digest: sha256(bytes), crc32: crc32(bytes) }
+  return computed ?? checksumsNow(bytes)
 }
+
+function checksumsNow(bytes: Uint8Array): Checksums {
+  return { digest: sha256(bytes), crc32: crc32(bytes) }
+}
+
+/** Hashing this much takes about as long as starting the thread, which a short CI job thus never does. */
+const BYTES_BEFORE_THREAD = 32 * 1024 * 1024
 
 /** Copying this much takes the main thread under a millisecond. */
 const WINDOW_BYTES = 4 * 1024 * 1024
@@ -44,6 +51,7 @@ parentPort.on('message', ({ length, isFirst }) => {
 class HashThread {
   #started: { readonly worker: Worker; readonly window: Uint8Array } | undefined
   readonly #known = new WeakMap<Uint8Array, Promise<Checksums | undefined>>()
+  #totalBytes = 0
   #last: Promise<unknown> = Promise.resolve()
 
   hash(bytes: Uint8Array): Promise<Checksums | undefined> {
@@ -58,6 +66,8 @@ class HashThread {
   }
 
   async #hash(bytes: Uint8Array): Promise<Checksums | undefined> {
+    this.#totalBytes += bytes.length
+    if (this.#totalBytes <= BYTES_BEFORE_THREAD && bytes.length <= WINDOW_BYTES) return checksumsNow(bytes)
     this.#started ??= start()
     const { worker, window } = this.#started
     let soFar: Checksums | undefined
@@ -79,5 +89,5 @@ function start() {
   return { window, worker: new Worker(PROGRAM, { eval: true, execArgv: [], env: {}, workerData: window }) }
 }
 
-/** Like Node's own thread pool, it serves the whole process and starts on first use. */
+/** Like Node's own thread pool, it serves the whole process and starts when it is needed. */
 const thread = new HashThread()

@@ -60,8 +60,10 @@ function openFile(file: string, kind: TablesKind): DatabaseSync | undefined {
       database.close()
       return undefined
     }
+    if (version === 0) database.exec('PRAGMA synchronous = OFF') // A new file has nothing to lose.
+    database.exec('PRAGMA journal_mode = WAL')
     // Losing the last second of writes in a power cut is harmless, whereas syncing every write would be slow.
-    database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL')
+    database.exec('PRAGMA synchronous = NORMAL')
     migrate(database, kind, version)
     return database
   } catch (error) {
