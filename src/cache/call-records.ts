@@ -21,6 +21,11 @@ export class CallRecords {
     this.#folder = folder
   }
 
+  /** Whether the cache has ever got results from an archive. */
+  get hasImports(): boolean {
+    return Number.isFinite(this.#files.imports.last)
+  }
+
   /** The bytes are not verified. */
   read(name: Sha256Hex): Uint8Array | undefined {
     const file = this.#files.get('records', name)

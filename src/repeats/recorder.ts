@@ -3,11 +3,13 @@ import { Batcher } from '../base/async/batcher.ts'
 import { pause } from '../base/async/repeat.ts'
 import { RunningTasks } from '../base/async/running-tasks.ts'
 import { nextTurn } from '../base/clock.ts'
+import { AgingMap } from '../base/collections/aging-map.ts'
 import { asBuffer } from '../base/data/bytes.ts'
 import type { Sha256Hex } from '../base/data/digest.ts'
 import { messageOf } from '../base/errors.ts'
 import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../base/files/settled.ts'
 import type { RecordFailure } from '../base/launcher/record-constants.ts'
+import type { CallRecords } from '../cache/call-records.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import type { ActionKey } from '../cache/digest.ts'
 import type { QuietTimes } from '../cache/store/quiet-times.ts'
@@ -21,6 +23,7 @@ import { type RecordOutcome, SETTINGS_STATE, type WriteRecordComponents, writeRe
 
 export type RecorderComponents = Omit<WriteRecordComponents, 'writer' | 'environments'> & {
   readonly nodeState: Pick<NodeState, 'add'>
+  readonly records: Pick<CallRecords, 'hasImports'>
   readonly quiet: Pick<QuietTimes, 'wait'>
   readonly cache: Pick<CompileCache, 'flush'>
 }
@@ -50,6 +53,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
   readonly #components: RecorderComponents & WriteRecordComponents
   /** By the record's name, the oldest first. */
   readonly #waiting = new Map<Sha256Hex, Waiting>()
+  readonly #usedOnce = new AgingMap<Sha256Hex, true>(WAITING_MAX)
   readonly #tasks = new RunningTasks()
   readonly #stopping = new AbortController()
   /** The calls of a build read mostly the same headers, so a record costs much less right after another. */
@@ -75,8 +79,13 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     // A version with other files has another key.
     if ((isFetched || !finished.lookup.found) && failures.some((failure) => failure !== 'files'))
       this.#outdate(name, finished.lookup.key)
+    if (dependencies?.obstacle !== undefined) return
     // Most results from other machines are used only once, so their records wait for a second use.
-    if (isFetched || dependencies?.obstacle !== undefined) return
+    const mayBeImported = finished.lookup.found && failures.length === 0 && this.#components.records.hasImports
+    if (isFetched || (mayBeImported && !this.#usedOnce.get(name))) {
+      this.#usedOnce.set(name, true)
+      return
+    }
     this.#components.nodeState.note(SETTINGS_STATE, dependencies) // They may change before the record is written.
     void this.#tasks.track(this.#recordSoon(name, finished.lookup.key, served))
   }

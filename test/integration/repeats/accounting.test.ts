@@ -56,3 +56,16 @@ test('the node accounts for a hit that a launcher has served', { skip: programsM
     assert.ok(sources.includes(join(folder.path, 'p/a.c')))
   })
 })
+
+test('an imported result gets its record when it is used again', { skip: programsMissing('gcc') }, async (t) => {
+  const [producer, job] = [1, 2].map(() => new RepeatFolder(t, { 'p/a.c': 'int a;\n' }))
+  assert.ok(producer && job)
+  const archive = join(producer.path, 'archive')
+  await producer.assertRepeated(COMPILE, 1)
+  await producer.hg('cache', 'export', archive)
+  await job.hg('cache', 'import', archive)
+  await job.assertRepeated(COMPILE, 0)
+  await flushNodes(job)
+  assert.equal(await job.repeatedBy(COMPILE), 1)
+  assert.equal((await job.stats()).cached, 3)
+})
