@@ -40,6 +40,9 @@ suite('a machine whose user wants it back', () => {
   const getsHelp = async (node: LoopbackNode) => {
     writeFileSync(join(cwd, 'a.cc'), 'int a;\n')
     await nodesReady(desk, laptop)
+    await eventually('the end of the last compile is announced', 10_000, async () =>
+      (await ask(node)('peers', isWorkerList))?.every(({ running }) => running === 0),
+    )
     assert.match(await run(node, 'hgbuild --no-cache c++ -c a.cc'), /\[remote/)
   }
 
