@@ -23,8 +23,8 @@ import { withFacts } from './hello-facts.ts'
 import { LauncherChildren } from './launcher-children.ts'
 
 const GONE = new Error('the launcher is gone')
-/** Fewer calls of `stat` cost the node less than a message and its answer. */
-const STAT_PATHS_MIN = 64
+/** Fewer calls of `stat` cost the node less than a message and its answer. The variable is for tests with small projects. */
+const STAT_PATHS_MIN = process.env['HG_EAGER_OFFLOAD'] === '1' ? 1 : 64
 /** Their rows fill less than half of the largest frame. */
 const STAT_PATHS_MAX = 32_768
 

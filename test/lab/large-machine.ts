@@ -7,15 +7,15 @@ import { join } from 'node:path'
 /** Whether nodes run as on sixteen cores, and projects have large inode numbers. That needs a mount namespace of its own. */
 export const IS_LARGE_MACHINE = process.env['HG_LARGE_MACHINE'] === '1'
 
-/** The variables with which a node sees sixteen cores, and uses its scan thread for every compile. */
+/** The variables with which a node sees sixteen cores, and uses its scan thread and the launcher's checks for every compile. */
 export const SIXTEEN_CORES = {
   NODE_OPTIONS: `--import=${JSON.stringify(join(import.meta.dirname, 'cores/sixteen-cores.js'))}`,
-  HG_EAGER_SCAN_THREAD: '1',
+  HG_EAGER_OFFLOAD: '1',
 }
 
-/** Asserts that the scan thread of such a node has both read new files and checked known ones. */
-export function assertScanThreadWorked(stateDirectory: string): void {
-  const kinds = new Set(readFileSync(join(stateDirectory, 'thread-requests'), 'utf8').trim().split('\n'))
+/** Asserts that the scan thread of such a node has read new files, and that launchers have checked known ones. */
+export function assertWorkWasOffloaded(stateDirectory: string): void {
+  const kinds = new Set(readFileSync(join(stateDirectory, 'offloaded'), 'utf8').trim().split('\n'))
   assert.deepEqual([...kinds].sort(), ['check', 'scan'])
 }
 

@@ -12,7 +12,7 @@ export const FOUND_SCENARIOS: Readonly<Record<string, Scenario>> = {
     { 'a.S': '.macro take what\n.inc\\what "a.bin"\n.endm\ntake bin\n', 'a.bin': 'first' },
     ['$GRID gcc -c a.S', 'printf other >a.bin; $GRID gcc -c a.S'],
   ),
-  // Until files have settled, the node reads them again for each call. The scan thread checks only unchanged directories.
+  // Until files have settled, the node reads them again for each call. A launcher's check counts only in unchanged directories.
   'a settled header that is edited without a change of its size or modification time': scenario(
     { 'a.c': '#include "include/limit.h"\nint limit = LIMIT;\n', 'include/limit.h': '#define LIMIT 1\n' },
     [

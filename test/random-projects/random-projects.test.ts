@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { after, before, describe, test } from 'node:test'
 import type { Way } from '../integration/oracle/oracle-mesh.ts'
 import { NO_STRACE } from '../integration/oracle/traced-files.ts'
-import { assertScanThreadWorked, IS_LARGE_MACHINE } from '../lab/large-machine.ts'
+import { assertWorkWasOffloaded, IS_LARGE_MACHINE } from '../lab/large-machine.ts'
 import { hasBuildTools } from '../setup/build-tools.ts'
 import { asScript } from './as-script.ts'
 import { drawScenario } from './draw-scenario.ts'
@@ -57,7 +57,7 @@ for (const [way, seeds] of Object.entries(SEEDS)) {
       const { cached, remote, guesses } = await bench.work()
       assert.deepEqual([cached > 0, remote > 0, guesses > 0], [true, way === 'trees', way === 'trees'])
       assert.ok(bench.explanations.counts.promisesKept > 0, '`hg why` promised hits, and they came')
-      if (IS_LARGE_MACHINE) assertScanThreadWorked(bench.mesh.homes[0] ?? '')
+      if (IS_LARGE_MACHINE) assertWorkWasOffloaded(bench.mesh.homes[0] ?? '')
     })
   })
 }

@@ -50,7 +50,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
   stops.add(() => reports.close())
   const answerChecks = makeAnswerChecks(host)
   const seen = { clock, table, processes, answerChecks, saved, reports, scanLarge: scansInThreads() }
-  const isEager = process.env['HG_EAGER_SCAN_THREAD'] === '1'
+  const isEager = process.env['HG_EAGER_OFFLOAD'] === '1'
   const scanAhead =
     host.cores >= THREAD_CORES_MIN
       ? new ScanAhead({ clock, table, startThread: startCrawlThread }, { isEager })

@@ -6,7 +6,7 @@ import { after, before, suite, test } from 'node:test'
 import { isDeepStrictEqual } from 'node:util'
 import type { LocalReason } from '../../../src/action/local-reason.ts'
 import type { JobStatus } from '../../../src/status/job-listing.ts'
-import { assertScanThreadWorked, IS_LARGE_MACHINE } from '../../lab/large-machine.ts'
+import { assertWorkWasOffloaded, IS_LARGE_MACHINE } from '../../lab/large-machine.ts'
 import { RUNS_SLOW_TESTS } from '../../lab/slow-tests.ts'
 import { calledTwice, type PlainCall, writeProject } from './called-twice.ts'
 import { CHAPTERS } from './chapters.ts'
@@ -74,7 +74,8 @@ for (const way of WAYS) {
         }
       })
     }
-    if (IS_LARGE_MACHINE) test('the scan thread had a part in it', () => assertScanThreadWorked(mesh.homes[0] ?? ''))
+    if (IS_LARGE_MACHINE)
+      test('the scan thread and the launchers had a part in it', () => assertWorkWasOffloaded(mesh.homes[0] ?? ''))
     for (const row of way === 'trees' ? SPLIT_AND_FAILING : []) {
       test(`${row.name}: ${row.tool} ${row.args.join(' ')}`, { skip: reasonToSkip(row) }, async () => {
         const { differences, jobs, said } = await calledTwice({ mesh, project, root, plainCalls }, row, row.place)
