@@ -73,10 +73,10 @@ function closed(schema: object, named: Readonly<Record<string, object>>): object
 }
 
 async function firstEvent({ body }: Response): Promise<string> {
+  assert.ok(body)
+  const reader = body.pipeThrough(new TextDecoderStream()).getReader()
   let received = ''
-  for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
-    received += text
-    if (received.includes('\n\n')) break
-  }
+  while (!received.includes('\n\n')) received += (await reader.read()).value ?? assert.fail('the stream has ended')
+  await reader.cancel()
   return received.slice('data: '.length, received.indexOf('\n\n'))
 }
