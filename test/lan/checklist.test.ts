@@ -169,7 +169,10 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
     writeProject(onMac('daily'), 'daily', OBJECTS.length)
     writeFileSync(onMac('daily/Makefile'), MAKEFILE_OF_OBJECTS)
     const inProject = (command: string) => run('mac', `cd daily; ${command}`)
-    assert.match(await inProject('hgbuild make -j4'), /compatible/)
+    // After the tiny files above, the node would not think these worth sending.
+    assert.match(await inProject('hgbuild --no-fallback make -j4'), /compatible/)
+    await flushNodes(host('mac').home)
+    assert.match(await inProject('rm *.o; hgbuild make -j4'), /20 cached/)
     await assertRecordsSurvive({ home: host('mac').home, run: inProject }, 1)
   })
 })
