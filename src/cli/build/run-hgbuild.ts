@@ -291,7 +291,7 @@ async function runBuild(
     ? undefined
     : ask('build-begins', isAnything, buildBeginning(build, { words: command, cwd, env }))
   await announcing?.catch(() => undefined) // The build runs even if the node does not record it.
-  const held = inner ? undefined : components.holdBuild(build)
+  const release = inner ? undefined : await components.holdBuild(build)
   const work = async () => {
     const words = await withNinjaJobs({ ...routed, cwd }, () => slotsOfMesh(components, node))
     return run({ words, env: { ...routed.env, ...markedBuildVariables(cwd) } })
@@ -304,7 +304,6 @@ async function runBuild(
   if (!inner && !isOneCompile(command)) remember(ask, init, routed, routedAt)
   const ending = await ended
   if (inner) return ending // An outer hgbuild prints the summary.
-  const release = await held
   release?.()
   const exitCode = ending.kind === 'signalled' ? null : ending.code
   await ask('build-ended', isAnything, { build, exitCode }).catch(() => undefined)
