@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../src/base/data/digest.ts'
+import { FROM_LAUNCHER, TO_LAUNCHER } from '../../../src/protocols/launcher-messages.ts'
 import { SimRandom } from '../../sim/random.ts'
 import { announcementOf } from '../../unit/scheduler/peers/announcements.ts'
 import { LAST_RELEASE, releasedMissing } from './released-program.ts'
@@ -156,6 +157,8 @@ const MESSAGES: Readonly<Record<string, Readonly<Record<string, readonly unknown
 
 /** A launcher's frame is decoded without the length that it begins with. */
 const LENGTH_BYTES = 4
+/** A frame that begins with this byte is a message that the release did not have, and not a damaged one. */
+const ADDED_TYPES: Record<string, number> = { FromLauncher: FROM_LAUNCHER.stats[0], ToLauncher: TO_LAUNCHER.stat[0] }
 
 test('each message has the bytes that the last release gives it, and no damaged one is accepted that it refuses', {
   skip: releasedMissing(COMMIT),
@@ -174,6 +177,7 @@ test('each message has the bytes that the last release gives it, and no damaged 
         for (let round = 0; round < DAMAGED_FRAMES; round++) {
           const damaged = Buffer.from(frame)
           if (round > 0) damaged[random.integer(0, damaged.length - 1)] = random.integer(0, 255)
+          if (ADDED_TYPES[name] === damaged[0]) continue
           const ours = read(present, damaged)
           if (ours !== 'refused') assert.deepEqual(ours, read(released, damaged), `${name} ${damaged.toString('hex')}`)
         }
