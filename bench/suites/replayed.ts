@@ -112,7 +112,7 @@ export const REPLAYED_SUITES: readonly Suite[] = [
       name: 'replay-first-builds',
       title: "A new node's first build (replayed)",
       question:
-        "The hits are those of 300 sources of LLVM. The node's main thread limits how many of them one client can serve. The cold build has 1,000 sources and 128 cores.",
+        "The hits are those of 300 sources of LLVM. The node's main thread limits how many of them one client can serve, so in those two rows a ratio above 1 is better. The cold build has 1,000 sources and 128 cores.",
       rounds: { full: 3, quick: 1 },
       contenders: [hybridgrid, released],
     },
