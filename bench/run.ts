@@ -7,7 +7,7 @@ import { type DocumentLocation, keepResult, keptResults, writeDocument } from '.
 import { machineWords, noteOf, revisionOf } from './machine.ts'
 import { planSessions } from './main-suites/plan.ts'
 import { Recorder } from './main-suites/recorder.ts'
-import { runStage } from './main-suites/run-stage.ts'
+import { runSession } from './main-suites/run-session.ts'
 import { putTemporaryFilesInMemory } from './memory-disk.ts'
 import { type Table, withStoredTables } from './results.ts'
 import type { Suite } from './suite.ts'
@@ -44,7 +44,7 @@ async function main(): Promise<number> {
   const others = OTHER_SUITES.filter(isNamed)
   const plan = planSessions(mainSuites, options)
   if (typeof plan === 'string') return refuse(plan)
-  const sessions = plan.flat().map(({ suite, entry }) => ({
+  const sessions = plan.map(({ suite, entry }) => ({
     packages: { ...suite.project.packages, ...suite.setting.packages },
     contenders: [entry.contender],
   }))
@@ -59,8 +59,8 @@ async function main(): Promise<number> {
   const about = { machine, revision: await revisionOf(PACKAGE), path: PATH }
   const recorder = new Recorder(place, { ...options, ...about })
   let failed = false
-  for (const stage of plan) {
-    failed = !(await runStage(stage, recorder, { ...options, say })) || failed
+  for (const session of plan) {
+    failed = !(await runSession(session, recorder, { ...options, say })) || failed
     await writeDocument(place, SUITES) // Whoever ends the run has a document of what was measured until then.
   }
   for (const suite of others) {

@@ -1,9 +1,6 @@
 import type { BenchOptions } from '../bench-options.ts'
 import type { MainSuite, SessionPlan } from './main-suite.ts'
 
-/** Sessions that share the host: either a single one, or any number of builds that compile on one machine each. */
-export type Stage = readonly SessionPlan[]
-
 /**
  * Orders the sessions so that a run that is stopped early lacks the least: every figure is measured once before any is
  * repeated. A string says what is wrong with the options.
@@ -11,7 +8,7 @@ export type Stage = readonly SessionPlan[]
 export function planSessions(
   suites: readonly MainSuite[],
   { only, rounds, quick }: Pick<BenchOptions, 'only' | 'rounds' | 'quick'>,
-): readonly Stage[] | string {
+): readonly SessionPlan[] | string {
   const all = suites.flatMap((suite) => suite.entries.map((entry) => ({ suite, entry })))
   const unknown = only.filter((name) => !all.some(({ entry }) => entry.contender.name === name))
   if (unknown.length > 0) return `none of the chosen main suites has ${unknown.join(', ')}`
@@ -20,11 +17,6 @@ export function planSessions(
   )
   const runsOf = ({ suite, entry }: SessionPlan) =>
     rounds ?? (quick || entry.runs === 'on request' ? 1 : suite.rounds.full)
-  const inTurn = (round: number): readonly Stage[] => {
-    const due = chosen.filter((session) => round < runsOf(session))
-    const together = due.filter(({ entry }) => entry.machines === 1 || entry.staysLocal)
-    const others = due.filter((session) => !together.includes(session))
-    return [...(together.length > 0 ? [together] : []), ...others.map((session) => [session])]
-  }
+  const inTurn = (round: number) => chosen.filter((session) => round < runsOf(session))
   return Array.from({ length: Math.max(0, ...chosen.map(runsOf)) }, (_, round) => inTurn(round)).flat()
 }

@@ -19,21 +19,13 @@ export class Recorder {
   readonly #init: RecorderInit
   /** The rows that this process has written to. */
   readonly #started = new Set<string>()
-  /** Sessions that run at the same time may write to the same file. */
-  #writing: Promise<unknown> = Promise.resolve()
 
   constructor(place: DocumentLocation, init: RecorderInit) {
     this.#place = place
     this.#init = init
   }
 
-  record(session: SessionPlan, step: Step, run: Run): Promise<void> {
-    const written = this.#writing.then(() => this.#write(session, step, run))
-    this.#writing = written.catch(() => undefined) // The caller gets the error.
-    return written
-  }
-
-  async #write({ suite, entry: { contender } }: SessionPlan, step: Step, run: Run): Promise<void> {
+  async record({ suite, entry: { contender } }: SessionPlan, step: Step, run: Run): Promise<void> {
     const { quick, add, machine, revision, path } = this.#init
     const [stored] = await keptResults(this.#place, [suite])
     const key = `${suite.name} ${step} ${contender.name}`

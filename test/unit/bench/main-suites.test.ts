@@ -15,13 +15,13 @@ describe('the plan of the main suites', () => {
   const planned = (only: readonly string[], rounds?: number, suites = [redisSuite, serialSuite]) => {
     const plan = planSessions(suites, { only, rounds, quick: false })
     if (typeof plan === 'string') return plan
-    return plan.map((stage) => stage.map(({ suite, entry }) => `${suite.name} ${entry.contender.name}`).join(', '))
+    return plan.map(({ suite, entry }) => `${suite.name} ${entry.contender.name}`)
   }
 
-  test('runs the slow baselines together, and everything once before anything twice', () => {
+  test('lets all tools take turns, and runs everything once before anything twice', () => {
     const round = [
-      'redis plain, redis ccache, serial-less plain',
-      ...['redis hybridgrid', 'redis distcc', 'serial-less hybridgrid', 'serial-less hybridgrid-j4'],
+      ...['redis plain', 'redis ccache', 'redis hybridgrid', 'redis distcc'],
+      ...['serial-less plain', 'serial-less hybridgrid', 'serial-less hybridgrid-j4'],
     ]
     assert.deepEqual(planned([]), [...round, ...round, ...round])
   })
@@ -33,7 +33,7 @@ describe('the plan of the main suites', () => {
   })
 
   test('repeats the plain builds of the desk in every round', () => {
-    const round = ['desk-curl plain, desk-cpython plain', 'desk-curl distcc', 'desk-cpython distcc']
+    const round = ['desk-curl plain', 'desk-curl distcc', 'desk-cpython plain', 'desk-cpython distcc']
     assert.deepEqual(planned(['plain', 'distcc'], 2, DESK_SUITES.slice(1)), [...round, ...round])
   })
 })
@@ -44,12 +44,11 @@ test("a new measurement replaces only that tool's runs, unless it is added to th
   const place = { folder, file: 'BENCHMARKS.md', data: 'data' }
   const measure = async (options: { add: boolean }, ...runs: (readonly [string, Step, number])[]) => {
     const recorder = new Recorder(place, { ...options, quick: false, machine: 'm', revision: 'r', path: '' })
-    const recorded = runs.map(([name, step, value]) => {
+    for (const [name, step, value] of runs) {
       const contender = { ...plain, name, version: [process.execPath, '--version'] }
       const entry = { contender, machines: 1, jobs: 4, steps: [step], runs: 'on request' } as const
-      return recorder.record({ suite: redisSuite, entry }, step, { value, fault: null, remote: null })
-    })
-    await Promise.all(recorded)
+      await recorder.record({ suite: redisSuite, entry }, step, { value, fault: null, remote: null })
+    }
     const [result] = await keptResults(place, [redisSuite])
     return result?.tables.map(({ rows }) =>
       rows.map((row) => [row.contender, ...row.runs.map(({ value }) => value)].join(' ')),
