@@ -64,8 +64,8 @@ export function digestFiles(files: readonly TreeFile[], countsAllTimes: boolean,
 
 /** The hex digits that a number can hold exactly. */
 const ORDER_DIGITS = 12
-/** One compile names a file in up to three ways: by its path, relative to the project's root, and as in a layout. */
-const RECORDS_MAX = 3
+/** One compile names a file in up to four ways: by its path, relative to the project's root, and as in each of two layouts. */
+const RECORDS_MAX = 4
 
 function recordOf(file: TreeFile, rename: Rename | undefined): FileRecord {
   const facts = factsOf(file)

@@ -74,5 +74,5 @@ export class Tree implements InputTree {
   }
 }
 
-/** For its own key, an earlier version's and its layout, and one to spare. */
+/** For its own key, an earlier version's and its two layouts. */
 const DIGESTS_MAX = 4
