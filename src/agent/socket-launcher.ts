@@ -5,6 +5,7 @@ import { coalesceWrites } from '../base/async/write-coalescing.ts'
 import type { Clock } from '../base/clock.ts'
 import { bytesOf, type Content } from '../base/data/content.ts'
 import type { PathState } from '../base/files/path-states.ts'
+import { OFFLOADS_EAGERLY } from '../base/limits/eager-offload.ts'
 import { LAUNCHER_DATA_CHUNK_BYTES, LAUNCHER_SILENCE_MS, PLACES_COMPARED_MAX_BYTES } from '../base/limits/limits.ts'
 import type { CheckableFile } from '../cache/store/blob-store.ts'
 import {
@@ -23,8 +24,8 @@ import { withFacts } from './hello-facts.ts'
 import { LauncherChildren } from './launcher-children.ts'
 
 const GONE = new Error('the launcher is gone')
-/** Fewer calls of `stat` cost the node less than a message and its answer. The variable is for tests with small projects. */
-const STAT_PATHS_MIN = process.env['HG_EAGER_OFFLOAD'] === '1' ? 1 : 64
+/** Fewer calls of `stat` cost the node less than a message and its answer. */
+const STAT_PATHS_MIN = OFFLOADS_EAGERLY ? 1 : 64
 /** Their rows fill less than half of the largest frame. */
 const STAT_PATHS_MAX = 32_768
 

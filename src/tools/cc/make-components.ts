@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { oncePerObject } from '../../base/collections/memoize.ts'
+import { OFFLOADS_EAGERLY } from '../../base/limits/eager-offload.ts'
 import { systemStateFile } from '../../base/state/saved-state.ts'
 import { stateFile } from '../../base/state/state-files.ts'
 import { LookupThrottle } from '../../execution/executors/lookup-throttle.ts'
@@ -50,10 +51,9 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
   stops.add(() => reports.close())
   const answerChecks = makeAnswerChecks(host)
   const seen = { clock, table, processes, answerChecks, saved, reports, scanLarge: scansInThreads() }
-  const isEager = process.env['HG_EAGER_OFFLOAD'] === '1'
   const scanAhead =
     host.cores >= THREAD_CORES_MIN
-      ? new ScanAhead({ clock, table, startThread: startCrawlThread }, { isEager })
+      ? new ScanAhead({ clock, table, startThread: startCrawlThread }, { isEager: OFFLOADS_EAGERLY })
       : undefined
   stops.add(() => scanAhead?.stop())
   const isWindows = process.platform === 'win32'
