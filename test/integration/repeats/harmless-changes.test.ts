@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { closeSync, openSync } from 'node:fs'
 import { test } from 'node:test'
+import { sha256 } from '../../../src/base/data/digest.ts'
 import { refusing } from '../../lab/container.ts'
 import { assertRecordsSurvive, MAKEFILE_OF_OBJECTS, OBJECTS } from '../../lab/harmless-changes.ts'
 import { flushNodes, nodeListens } from '../../lab/nodes.ts'
@@ -70,20 +71,46 @@ test('records survive a new container, unless a file differs there', {
   assert.deepEqual(ours, folder.take('b.o', 'c.o'))
 })
 
-test('a terminal is no harmless change for CodeView, which records the option for colours', { skip }, async (t) => {
-  const folder = new RepeatFolder(t, { 'a.c': 'int a;\n' })
-  const compile = 'clang --target=x86_64-pc-windows-msvc -mno-incremental-linker-compatible -g -c a.c'
+test('a terminal is no harmless change for outputs that record its colours and width', { skip }, async (t) => {
+  const folder = new RepeatFolder(t, { 'a.c': 'int a;\n', 'a.h': 'int h;\n', 'a.cppm': 'export module a;\n' })
+  const atTerminal = (variables: string) => (command: string) => `${variables} script -qec '${command}' /dev/null`
   const places = [
-    (command: string) => `TERM=xterm script -qec '${command}' /dev/null`,
+    atTerminal('TERM=xterm'),
+    atTerminal('TERM=xterm COLUMNS=70'),
     (command: string) => `TERM=xterm ${command}`,
   ]
-  const objects: Buffer[] = []
-  for (const place of places) {
-    await folder.shell(place(compile))
-    const plain = folder.take('a.o')
-    await folder.assertRepeated(place(`hgbuild ${compile}`), 1)
-    assert.deepEqual(folder.take('a.o'), plain)
-    objects.push(...plain)
+  const compiles = {
+    'a.o': 'clang --target=x86_64-pc-windows-msvc -mno-incremental-linker-compatible -g -c a.c',
+    'a.pch': 'clang -x c-header a.h -o a.pch',
   }
-  assert.notDeepEqual(objects[0], objects[1])
+  const madeBy = (command: string, output: string) => folder.shell(command).then(() => folder.take(output).map(sha256))
+  for (const [output, compile] of Object.entries(compiles)) {
+    await t.test(output, async () => {
+      for (const place of places) {
+        await folder.assertRepeated(place(`hgbuild ${compile}`), 1)
+        assert.deepEqual(folder.take(output).map(sha256), await madeBy(place(compile), output), place(compile))
+      }
+      const misleading = atTerminal('TERM=vt100') // Its name suggests colours, but terminfo lists none.
+      assert.deepEqual(
+        await madeBy(misleading(`hgbuild ${compile}`), output),
+        await madeBy(misleading(compile), output),
+      )
+    })
+  }
+
+  await t.test('a module interface, which records them before clang 19', async () => {
+    const compile = 'clang -std=c++20 --precompile a.cppm -o a.pcm'
+    for (const place of places)
+      assert.deepEqual(await madeBy(place(`hgbuild ${compile}`), 'a.pcm'), await madeBy(place(compile), 'a.pcm'))
+  })
+
+  await t.test("a precompiled header's users are hits at any terminal", async () => {
+    const hits: boolean[] = []
+    for (const place of places) {
+      await folder.shell(place(`hgbuild ${compiles['a.pch']}`))
+      hits.push(/^\[cache/m.test((await folder.shell('hgbuild -v clang -include-pch a.pch -c a.c')).stderr))
+      await flushNodes(folder)
+    }
+    assert.deepEqual(hits, [false, true, true])
+  })
 })

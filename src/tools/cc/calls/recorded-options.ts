@@ -1,3 +1,4 @@
+import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 
@@ -11,6 +12,11 @@ export function recordsOptions(family: CompilerFamily, args: readonly string[]):
 /** Whether clang records its command line verbatim in the output. */
 export function recordsCommandLine(args: readonly string[]): boolean {
   return args.some((arg) => /^-[fg]record-|^-gcodeview/.test(arg))
+}
+
+/** Whether a compile may write CodeView, which records the front end's command line. `target` is the toolchain's. */
+export function writesCodeView(args: readonly string[], target: string): boolean {
+  return args.some((arg) => arg.startsWith('-g')) && (args.includes('-gcodeview') || mayTargetMsvc(target, args))
 }
 
 const RECORDS: ReadonlySet<string> = new Set([

@@ -58,6 +58,7 @@ export const CLANG: Family = {
   outputs: {
     overwrites: { object: 'never', assembly: 'never', precompile: 'never', dwo: 'always' },
     recordsOptionsInDebugInfo: false,
+    mayRecordTerminal: true,
     honoursEpochSince: undefined,
     mapsAllFileNames: false,
     mapsSince: { fileNames: 14, functionNames: 19, literalOptions: 14 },

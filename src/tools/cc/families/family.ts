@@ -128,6 +128,8 @@ interface OutputTraits {
   readonly overwrites: Readonly<Record<'object' | 'assembly' | 'precompile' | 'dwo', Overwriting>>
   /** Whether `DW_AT_producer` lists the options by default. */
   readonly recordsOptionsInDebugInfo: boolean
+  /** Whether the driver turns a terminal's colours and width into options of the front end, which some outputs record. */
+  readonly mayRecordTerminal: boolean
   /** The first major version that is known to take `__DATE__` and `__TIME__` from SOURCE_DATE_EPOCH. */
   readonly honoursEpochSince: number | undefined
   /** Whether `-fmacro-prefix-map` covers every way in which a source can get at the name of a file. */

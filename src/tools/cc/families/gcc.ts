@@ -59,6 +59,7 @@ export const GCC: Family = {
   outputs: {
     overwrites: { object: 'if-empty', assembly: 'always', precompile: 'always', dwo: 'if-empty' },
     recordsOptionsInDebugInfo: true,
+    mayRecordTerminal: false,
     honoursEpochSince: 7,
     mapsAllFileNames: true,
     mapsSince: { fileNames: 0, functionNames: 0, literalOptions: 12 },

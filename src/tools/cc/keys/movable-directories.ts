@@ -5,9 +5,9 @@ import { Tree } from '../../../action/tree.ts'
 import { lazy, oncePerObject } from '../../../base/collections/memoize.ts'
 import { folderOf, inFolder, isPrecompiledName, tidyPath } from '../../../base/paths/file-name.ts'
 import { isBelow } from '../../../base/paths/is-below.ts'
-import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import { belowRoot } from '../../shared/path-map.ts'
 import type { ClassifiedOption } from '../calls/invocation.ts'
+import { writesCodeView } from '../calls/recorded-options.ts'
 import { isAssembly, isPreprocessed } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { includeLists } from './include-lists.ts'
@@ -207,7 +207,7 @@ function* commonObstacles(compileFacts: DirectoryFacts, paths: CompilePaths): Ge
   if (mode !== 'object' && mode !== 'precompile')
     yield { cause: 'option', detail: mode === 'assembly' ? '-S' : undefined }
   // CodeView records the command line, and hashes its records.
-  if (!isMovableLanguage(compileFacts) || (paths.inDebugInfo.length > 0 && mayTargetMsvc(target, args)))
+  if (!isMovableLanguage(compileFacts) || (paths.inDebugInfo.length > 0 && writesCodeView(args, target)))
     yield { cause: 'language' }
   if (resolved(cwd, cwd) !== cwd || naming.computesLinePath) yield { cause: 'path' }
   for (const variable of env)

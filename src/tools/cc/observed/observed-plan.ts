@@ -123,7 +123,9 @@ function objectionTo(
     passed.find((arg) => isUnobservable(arg) && arg !== '-cc1as')
   if (cause !== undefined) return { reason: 'unobserved', cause }
   // Capturing messages for a terminal takes options, which must neither be recorded nor override those of a file.
-  const recordsOptions = [...args, ...passed].some((arg) => /###|embed-bitcode|^-gcodeview$/.test(arg))
+  const recordsOptions = [...args, ...passed].some((arg) =>
+    /###|embed-bitcode|^-(?:gcodeview|emit-pch|emit-module-interface)$/.test(arg),
+  )
   const setsFormat = () => files.read.some((path) => /color|diagnostics|message-length/.test(`${table.read(path)}`))
   return hello.stderrIsTerminal && (recordsOptions || setsFormat()) ? { reason: 'terminal' } : undefined
 }

@@ -1,9 +1,8 @@
 import { oncePerObject } from '../../../base/collections/memoize.ts'
 import type { Comparison, Redirected } from '../../../contract/action.ts'
-import { mayTargetMsvc } from '../../../toolchain/targets.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ClassifiedOption, CompileInvocation } from '../calls/invocation.ts'
-import { recordsCommandLine } from '../calls/recorded-options.ts'
+import { recordsCommandLine, writesCodeView } from '../calls/recorded-options.ts'
 import { argsOf } from '../calls/shared-options.ts'
 import { FAMILIES } from '../families/families.ts'
 
@@ -60,10 +59,10 @@ const STAMPED = /^-flto|^--?coverage$|^-f(?:profile-arcs|profile-generate|test-c
 
 /** Whether a compile gives the same bytes under other output paths. `target` is the toolchain's. */
 export function mayBeRedirected({ family, args, options, extraOutputs }: CompileInvocation, target: string): boolean {
-  const { namesOutput, hasLto, hasDebugInfo } = effectsOf(options)
+  const { namesOutput, hasLto } = effectsOf(options)
   if (extraOutputs.length > 0 || namesOutput) return false
   if (FAMILIES[family].outputs.stampsWithoutSeed && hasLto) return false // gcc stores its command line for the link.
-  return !(hasDebugInfo && mayTargetMsvc(target, args)) // CodeView names the object.
+  return !writesCodeView(args, target)
 }
 
 /** Profiles and split debug information are named after the object. */
@@ -83,9 +82,4 @@ export function redirected(invocation: CompileInvocation, prefix: string, inputL
     ...['-x', language, source, '-o', object],
   ]
   return { args, paths: dependency === undefined ? [object] : [object, rule] }
-}
-
-/** Whether a compile writes CodeView, which records the front end's options, even the colours that it uses at a terminal. */
-export function writesCodeView({ args, options }: CompileInvocation, target: string): boolean {
-  return args.includes('-gcodeview') || (effectsOf(options).hasDebugInfo && mayTargetMsvc(target, args))
 }

@@ -14,16 +14,17 @@ import { treeCauses } from '../calls/tree-needs.ts'
 import { unlistedAmong, vouchedFor } from '../calls/unlisted-options.ts'
 import type { CcComponents } from '../components.ts'
 import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
+import { recordsTerminal } from '../diagnostics/recorded-terminal.ts'
 import { FAMILIES } from '../families/families.ts'
 import { exchangesInterfaces, importsModules } from '../includes/module-inputs.ts'
 import { usesTemporaryDirectory } from '../keys/temporary-directories.ts'
 import { isExact } from '../preprocessed/preprocess.ts'
 import type { Decision } from '../toolchain/driver-decisions.ts'
 import { ltoCompilerFor, programsFor } from '../toolchain/needed-programs.ts'
-import { comparisonOf, writesCodeView } from './comparison.ts'
+import { comparisonOf } from './comparison.ts'
 import { withCompatible } from './compatible-plan.ts'
 import { linkObject, writeOutputs } from './delivery.ts'
-import { readerOf } from './diagnostics.ts'
+import { confirmFormat, readerOf } from './diagnostics.ts'
 import { mayGroup } from './grouped-preprocessor.ts'
 import { ParsedCompile, untouched } from './parsed-compile.ts'
 import { type Preprocessed, preprocess } from './preprocess.ts'
@@ -39,6 +40,11 @@ export async function planCompile(
   const { hello, options } = call
   const { source, output, mode } = invocation
   if (usesTemporaryDirectory(hello)) noting()?.addObstacle('no other build will have its directories')
+  const isTerminalRecorded = recordsTerminal(invocation, toolchain)
+  if (isTerminalRecorded && !(await confirmFormat(components, call, toolchain, invocation.args))) {
+    const local = untouched(call, { reason: 'recorded-command-line', light: false })
+    return { ...local, subject: source, uncached: { reason: 'terminal' } }
+  }
   const reader = readerOf(components, call, toolchain, invocation.args)
   const compile = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })
   // A build writes a compile's inputs before it calls the compiler, so any check since then has seen them.
@@ -75,7 +81,7 @@ export async function planCompile(
     subject: source,
     isCompile: true,
     isStateless: true,
-    terminalAffectsOnlyMessages: !writesCodeView(invocation, toolchain.target),
+    terminalAffectsOnlyMessages: !isTerminalRecorded,
     action: {
       ...action,
       identity: identity && { ...identity, step: { cwd: hello.cwd, source, output, advice: identity.advice } },

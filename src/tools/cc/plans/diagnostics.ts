@@ -55,6 +55,22 @@ export function readerOf(
   return { format, ownFormat, isCommon, show, showOwn: async (stderr) => (stderr.length === 0 ? stderr : undefined) }
 }
 
+/** Whether the options that clang chooses for a call's terminal are certain. If so, `readerOf` has them from now on. */
+export async function confirmFormat(
+  components: CcComponents,
+  call: Call,
+  toolchain: Toolchain,
+  args: readonly string[],
+): Promise<boolean> {
+  if (!call.hello.stderrIsTerminal) return true
+  const colours = await components.diagnosticsProbe.askColours(
+    toolchain,
+    call.env,
+    askLocally(components, call, 'stdout'),
+  )
+  return colours !== undefined && readerOf(components, call, toolchain, args).format !== undefined
+}
+
 function sameForOwn(
   format: DiagnosticsFormat | undefined,
   show: DiagnosticsReader['show'],

@@ -12,7 +12,9 @@ import { reasonText } from '../../reasons.ts'
 import type { CompileInvocation, LocalInvocation } from '../calls/invocation.ts'
 import { randomNamesOf } from '../calls/random-names.ts'
 import type { CcComponents } from '../components.ts'
+import { recordsTerminal, terminalFacts } from '../diagnostics/recorded-terminal.ts'
 import { FAMILIES } from '../families/families.ts'
+import type { ActionDescription } from '../keys/action-key.ts'
 import { compileIdentity, withFailures } from '../keys/identity.ts'
 import { layoutOf } from '../keys/layout.ts'
 import { namingUses } from '../keys/movable.ts'
@@ -21,9 +23,9 @@ import { programsFor } from '../toolchain/needed-programs.ts'
 import type { Look } from '../trees/tree-builder.ts'
 import { endAsDriver } from './compiler-splits.ts'
 import { writeOutputs } from './delivery.ts'
-import { readerOf, readerWithUnknownFormat } from './diagnostics.ts'
+import { confirmFormat, readerOf, readerWithUnknownFormat } from './diagnostics.ts'
 import { ParsedCompile, untouched } from './parsed-compile.ts'
-import type { PackedTree } from './tree-packer.ts'
+import type { PackedTree, TreeJob } from './tree-packer.ts'
 
 /** A call that is cached as a whole, its link included. */
 export interface LocalOnlyCall extends LocalInvocation {
@@ -102,13 +104,18 @@ export async function planPrecompiledHeader(
   toolchain: Toolchain,
 ): Promise<Planned | Untouched> {
   const { precompiled } = components
+  if (
+    recordsTerminal(local.localOnly, toolchain) &&
+    !(await confirmFormat(components, call, toolchain, local.localOnly.args))
+  )
+    return { ...untouched(call, local), uncached: { reason: 'terminal' } }
   const { compile, plan } = localOnlyCall(components, call, local, toolchain)
   const tree = await compile.scan()
   const { identity, ...action } = compile.action(tree)
   if (identity === undefined) return { ...untouched(call, local), noTree: compile.noTree, uncached: compile.uncached }
   const holdsTimes = FAMILIES[local.localOnly.family].precompiled.recordsFileTimes(local.localOnly.args)
   const description = holdsTimes ? { ...identity.description, usesTimestamp: true } : identity.description
-  const timed = compileIdentity(description, { env: call.env })
+  const timed = compileIdentity(exactHeader(description, compile.job), { env: call.env })
   const source = { path: absolutePath(call.hello.cwd, local.localOnly.source), language: local.localOnly.language }
   const making = (): PrecompiledOrigin => {
     const own = tree?.compileFacts && layoutOf(identity.description, tree.compileFacts)
@@ -126,6 +133,15 @@ export async function planPrecompiledHeader(
     // The compiles that include it are about to start.
     onOutcome: (outcome) => outcome.kind === 'finished' && outcome.stored && precompiled.expect(outcome.stored),
   }
+}
+
+/** Adds what changes a precompiled header's bytes, but not the objects that are compiled with it, nor their keys. */
+function exactHeader(description: ActionDescription, job: TreeJob): ActionDescription {
+  if (!recordsTerminal(job.invocation, job.toolchain)) return description
+  // A chained header records the size of the one that it starts from.
+  const chained = description.tree.files.flatMap(({ madeBy, digest }) => (madeBy ? [digest] : []))
+  // Up to 0.7.0, a header from a terminal was stored under the key for a pipe.
+  return { ...description, facts: [...(description.facts ?? []), ...terminalFacts(job), ...chained], revision: 3 }
 }
 
 /** What all local-only plans have in common. */

@@ -14,6 +14,7 @@ import { optionIn } from '../calls/reading-options.ts'
 import { isAssembly, isPreprocessed, LANGUAGES } from '../calls/source-language.ts'
 import { vouchedFacts } from '../calls/unlisted-options.ts'
 import type { CcComponents } from '../components.ts'
+import { terminalFacts } from '../diagnostics/recorded-terminal.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
 import { type NamedInputs, namedInputs } from '../keys/named-inputs.ts'
@@ -24,7 +25,7 @@ import { environmentFacts } from '../toolchain/environment-effects.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
 import { queryPreprocessor } from './input-queries.ts'
 import { asClangLists } from './reported-inputs.ts'
-import { type TreeJob, terminalFacts } from './tree-packer.ts'
+import type { TreeJob } from './tree-packer.ts'
 
 /** A compile as its preprocessor describes it. */
 export interface PreprocessedKey {

@@ -15,6 +15,7 @@ import { isModuleInterface } from '../calls/module-map.ts'
 import { hasRandomName, type RandomNames } from '../calls/random-names.ts'
 import { clockUse } from '../calls/time-macros.ts'
 import { vouchedFacts } from '../calls/unlisted-options.ts'
+import { terminalFacts } from '../diagnostics/recorded-terminal.ts'
 import type { TargetDecision } from '../includes/default-search-path.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
 import { type DirectoryFacts, type FileNaming, movableRoot, recordsNamesLiterally } from '../keys/movable.ts'
@@ -26,7 +27,7 @@ import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { Frontend } from '../trees/frontend.ts'
 import { localOnlyArguments, type TreeArguments, treeArguments } from '../trees/tree-arguments.ts'
 import type { Look, TreeBuilder, TreeContext } from '../trees/tree-builder.ts'
-import { mayBeRedirected, writesCodeView } from './comparison.ts'
+import { mayBeRedirected } from './comparison.ts'
 import { type CompileTimeComponents, compileTime } from './compile-time.ts'
 
 export interface TreePackerComponents extends CompileTimeComponents {
@@ -175,7 +176,7 @@ export class TreePacker {
         ...absoluteLookups,
         ...environmentFacts(invocation),
         ...vouchedFacts(invocation.options),
-        ...terminalFacts(job),
+        ...(invocation.mode === 'precompile' ? [] : terminalFacts(job)), // See `exactHeader`.
         ...(invocation.processor ? [invocation.processor] : []),
         ...(decision?.gcc ? [decision.digest] : []),
         ...(built.linkerSettings ? [built.linkerSettings] : []),
@@ -218,15 +219,6 @@ function mayBeRenamed({ invocation, toolchain, hello }: TreeJob, names: RandomNa
   if (isOnlyInOutput && writesOneFile && mayBeRedirected(invocation, toolchain.target)) return true
   const keepsLengths = names.every(([name, placeholder]) => name.length === placeholder.length)
   return keepsLengths && recordsNamesLiterally(invocation, naming)
-}
-
-/** The options that a terminal adds to a compile, if its object records them. */
-export function terminalFacts({
-  invocation,
-  toolchain,
-  format,
-}: Pick<TreeJob, 'invocation' | 'toolchain' | 'format'>): readonly string[] {
-  return writesCodeView(invocation, toolchain.target) ? (format?.args ?? ['unknown format']) : []
 }
 
 /** The plain format is left out of requests. */
