@@ -50,7 +50,10 @@ export interface AnswersComponents {
   readonly activity: Pick<MeshActivity, 'since'>
   readonly loadInterest: Pick<LoadInterest, 'freshLoads' | 'renew'>
   readonly cache: CacheMaintenance
-  readonly toolchains: { unidentified(): UnidentifiedList } & Pick<Compilers, 'noteInterest' | 'identifyAll'>
+  readonly toolchains: { unidentified(): UnidentifiedList } & Pick<
+    Compilers,
+    'noteInterest' | 'identifyAll' | 'isListed'
+  >
   /** Undefined if ahead-of-time compilation is off. */
   readonly ahead: AheadPart | undefined
   readonly speculator?:
@@ -189,6 +192,7 @@ export function answers({
     ['can-read', async (args) => ({ refused: await directoryRefusal(clock, text(args, 'directory') ?? '') })],
     ['ahead', () => aheadStatus(ahead)],
     ['ahead-words', (args) => ahead?.news.since(wholeNumber(args, 'after'), NEWS_WAIT_MS) ?? null],
+    ['were-compilers-listed', () => toolchains.isListed()],
     ['identify-compilers', () => toolchains.identifyAll().then(() => ({}))],
     ['unidentified-compilers', () => toolchains.unidentified()],
     ['show-hint', hintsShownOnce()],

@@ -73,7 +73,7 @@ export function makeCompilers(
   flushes.add(() => identifyAll().then(() => toolchains.flush()))
   const likely = likelyCompiler()
   if (likely !== undefined) void toolchains.ofProgram(likely).catch(() => undefined) // Its first call tries again.
-  return { processes, toolchains, watch, cancelProbes, noteInterest, identifyAll }
+  return { processes, toolchains, watch, cancelProbes, noteInterest, identifyAll, isListed: () => isListed }
 }
 
 /** The compiler that the build which starts this node will probably call. It is hashed while the node starts. */

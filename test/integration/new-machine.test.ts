@@ -11,6 +11,7 @@ import { isUnidentifiedList } from '../../src/status/compiler-listing.ts'
 import { mustRun } from '../lab/command.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { askNode, nodeListens } from '../lab/nodes.ts'
+import { HGBUILD, RepeatFolder } from './repeats/repeat-folder.ts'
 
 const BIN = join(import.meta.dirname, '../../bin')
 const cwd = mkdtempSync(join(tmpdir(), 'hg-new-machine-'))
@@ -44,6 +45,19 @@ test('a CI job runs from bytecode, and its node examines an unused compiler only
   const metrics = await fetch(`http://127.0.0.1:${(await nodeListens(home)).httpPort}/metrics`)
   assert.match(await metrics.text(), /^# TYPE /m, 'the packages outside the bundle are found')
   assert.match(readFileSync(logFile(home), 'utf8'), /load "[^"]*fastify\.cjs"/)
+})
+
+test('the first `hg peers` lists the compilers that no build has used', async (t) => {
+  const folder = new RepeatFolder(t, {})
+  rmSync(join(folder.home, 'toolchains.json'), { force: true })
+  await folder.shell('mkdir bin; for name in gcc as ld sh true; do ln -s "$(which $name)" bin; done')
+  await folder.shell(`PATH=${folder.path}/bin ${HGBUILD} true`)
+  await nodeListens(folder)
+  const listed = async () => JSON.parse(await folder.hg('peers', '--json')).peers[0].toolchains
+  const first = await listed()
+  await folder.hg('toolchains')
+  assert.notDeepEqual(first, [])
+  assert.deepEqual(first, await listed())
 })
 
 test('threads hash large files like the main thread', async () => {

@@ -6,6 +6,7 @@ import { type DistrustStatus, isDistrustList } from '../../status/distrust-listi
 import { unavailableLabel } from '../../status/machine-jobs.ts'
 import { isWorkerList, type WorkerStatus } from '../../status/snapshot.ts'
 import { isUnreachedList, type UnreachedPeer } from '../../status/unreached.ts'
+import { identifyCompilers, isAnything } from '../agent-client.ts'
 import { type Command, JSON_FLAG } from '../command.ts'
 import { EXIT, noNode } from '../exit-codes.ts'
 import { peerArgument } from '../faulty-notice.ts'
@@ -49,6 +50,9 @@ export const peers: Command = {
       return `${peersTable(workers, terminal.columns, paint)}${distrustedLines(distrusted, paint)}${unreachedLines([...losses, ...notices], { alone: workers.length === 1 }, paint)}`
     }
     const clears = flags.watch === true && flags.json !== true && terminal.columns !== undefined
+    // A node that a build has started leaves unused compilers alone until someone lists them.
+    const wereListed = await ask('were-compilers-listed', isAnything).catch(() => undefined)
+    if (wereListed === false && flags.watch !== true) await identifyCompilers(ask)
     do {
       const shown = await show()
       if (clears) terminal.raw?.(CLEAR)

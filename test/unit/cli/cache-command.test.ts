@@ -25,7 +25,7 @@ const unused = (): never => assert.fail('not asked for')
 /** What `hg cache` asks a node that has this cache, through JSON as over the socket. */
 function asked(cache: Cache | undefined): AskAgent {
   if (cache === undefined) return async () => undefined
-  const toolchains = { unidentified: unused, noteInterest: unused, identifyAll: unused }
+  const toolchains = { unidentified: unused, noteInterest: unused, identifyAll: unused, isListed: unused }
   const neighbours = { unreached: unused, look: unused }
   const history = new History({
     clock: systemClock,
