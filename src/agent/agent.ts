@@ -25,7 +25,7 @@ export type AgentComponents = ExecutorComponents &
     readonly jobs: JobLog
     readonly wrappers?: WrapperFollower | undefined
     readonly buildObserver: BuildObserver
-    readonly recorder?: Pick<CallRecorder, 'served'> | undefined
+    readonly recorder?: Pick<CallRecorder, 'begin' | 'served'> | undefined
     /** Describes a call by its command line alone. */
     readonly describe: (call: Call) => Described
   }
@@ -43,6 +43,7 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
   const leave = quiet.enter()
   const given = callOf(launcher.hello, momentOf(clock))
   const dependencies = new Dependencies()
+  components.recorder?.begin(dependencies)
   const timeSlice = () => dependencies.pause(launcher.timeSlice?.())
   const call = { ...(wrappers?.arrived(given) ?? given), launcher, timeSlice }
   const ended = components.statTrust?.enter(call.options.build)

@@ -15,6 +15,8 @@ export interface ServedCall {
 
 /** Leaves the records from which launchers repeat hits. */
 export interface CallRecorder {
+  /** Call this before a call is planned. */
+  begin(dependencies: Dependencies): void
   served(served: ServedCall): void
   /** Plans a call that its launcher is about to repeat. Resolves to what is wrong with the record, if anything. */
   check(hello: LauncherHello): Promise<string | undefined>

@@ -40,6 +40,11 @@ export class NodeState {
     if (dependencies?.states.has(slot) === false) dependencies.states.set(slot, this.slots[slot] ?? 0)
   }
 
+  /** Whether `name` still has the value that an answer has noted. */
+  isAsNoted(name: string, { states }: Dependencies): boolean {
+    return states.get(slotOf(name)) === this.slots[slotOf(name)]
+  }
+
   /** Marks an environment or a device as harmless, until another digest takes the slot. */
   mark(digest: Buffer): void {
     this.#set(STATE_SLOTS + (digest.readUInt32LE(0) % MARK_SLOTS), digest.readUInt32LE(4) | 1)

@@ -7,10 +7,11 @@ import { ifThere } from '../base/files/if-there.ts'
 import type { Cache } from '../cache/cache.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import { checkRecord } from '../repeats/check-record.ts'
+import { SETTINGS_STATE } from '../repeats/local-answer.ts'
 import { publishState, withdrawState } from '../repeats/published-state.ts'
 import { Recorder, type RecorderComponents } from '../repeats/recorder.ts'
 import { RepeatedHits, type RepeatedHitsComponents } from '../repeats/repeated-hits.ts'
-import { SETTINGS_STATE, START_STATE } from '../repeats/write-record.ts'
+import { START_STATE } from '../repeats/write-record.ts'
 import type { NodeBasics } from './node-basics.ts'
 
 export type RepeatsParts = Omit<AgentComponents, 'recorder'> &
@@ -97,7 +98,11 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
   }
 
   return {
-    recorder: { served: (served) => recorder.served(served), check: (hello) => checkRecord(components, hello) },
+    recorder: {
+      begin: (dependencies) => nodeState.note(SETTINGS_STATE, dependencies),
+      served: (served) => recorder.served(served),
+      check: (hello) => checkRecord(components, hello),
+    },
     usedAt: () => hits.readAt,
     start,
   }

@@ -24,6 +24,9 @@ export type LocalAnswerComponents = ExecutorComponents &
     readonly nodeState: Pick<NodeState, 'note'>
   }
 
+/** Stands for all that the node was started or configured with. */
+export const SETTINGS_STATE = 'settings'
+
 /** A plan, and what it has read. */
 export interface NotedPlan {
   readonly call: Call
@@ -48,6 +51,7 @@ export async function planAgain(
   const launcher = new RecordingLauncher(hello)
   const call = callOf(hello, momentOf(components.clock), launcher)
   const dependencies = new Dependencies()
+  components.nodeState.note(SETTINGS_STATE, dependencies)
   const planned = await dependencies.during(() => components.toolFor(call).plan(call)).catch(() => undefined)
   return planned === undefined || launcher.hasRefused ? undefined : { call, planned, dependencies }
 }

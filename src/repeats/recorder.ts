@@ -19,7 +19,7 @@ import type { NodeState } from '../inputs/node-state.ts'
 import { CallEnvironments } from './call-environments.ts'
 import { missName, type NotedPlan, planAgain } from './local-answer.ts'
 import { RecordWriter } from './record-writer.ts'
-import { type RecordOutcome, SETTINGS_STATE, type WriteRecordComponents, writeRecord } from './write-record.ts'
+import { type RecordOutcome, type WriteRecordComponents, writeRecord } from './write-record.ts'
 
 export type RecorderComponents = Omit<WriteRecordComponents, 'writer' | 'environments'> & {
   readonly nodeState: Pick<NodeState, 'add'>
@@ -86,7 +86,6 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
       this.#usedOnce.set(name, true)
       return
     }
-    this.#components.nodeState.note(SETTINGS_STATE, dependencies) // They may change before the record is written.
     void this.#tasks.track(this.#recordSoon(name, finished.lookup.key, served))
   }
 

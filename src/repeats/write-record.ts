@@ -8,7 +8,7 @@ import { sparedMs } from '../execution/planning/spared-time.ts'
 import type { NodeState } from '../inputs/node-state.ts'
 import type { CallEnvironments } from './call-environments.ts'
 import type { HitSummary } from './hit-summary.ts'
-import { type LocalAnswerComponents, localAnswer, type NotedPlan, usedResults } from './local-answer.ts'
+import { type LocalAnswerComponents, localAnswer, type NotedPlan, SETTINGS_STATE, usedResults } from './local-answer.ts'
 import { recordCommands } from './record-commands.ts'
 import { encodeDetails } from './record-details.ts'
 import { newVersion, versionsIn, withVersion } from './record-format.ts'
@@ -23,14 +23,12 @@ export type WriteRecordComponents = LocalAnswerComponents & {
   readonly writer: RecordWriter
   readonly environments: Pick<CallEnvironments, 'of'>
   readonly blobs: Pick<BlobStore, 'checkable' | 'write'>
-  readonly nodeState: Pick<NodeState, 'mark'>
+  readonly nodeState: Pick<NodeState, 'mark' | 'isAsNoted'>
 }
 
 /** `incomplete` and `miss`: another plan may succeed. `unsettled`: so may one that waits for files to settle. */
 export type RecordOutcome = 'written' | 'incomplete' | 'miss' | 'unsettled' | { readonly obstacle: string }
 
-/** Stands for all that the node was started or configured with. */
-export const SETTINGS_STATE = 'settings'
 /** Has another value after each start. */
 export const START_STATE = 'start'
 
@@ -58,7 +56,7 @@ export async function writeRecord(
   const { variables, destinations } = environment
 
   // From here on, nothing else may run: the table's entries change in place.
-  if (!dependencies.areComplete) return 'incomplete'
+  if (!dependencies.areComplete || !nodeState.isAsNoted(SETTINGS_STATE, dependencies)) return 'incomplete'
   const obstacle = dependencies.obstacle ?? pathsObstacle(dependencies, call.began.wallTime)
   if (obstacle !== undefined) return obstacle === 'unsettled' ? obstacle : { obstacle }
   const summary: HitSummary = {
@@ -72,7 +70,6 @@ export async function writeRecord(
     inputs,
     destinations,
   }
-  nodeState.note(SETTINGS_STATE, dependencies)
   if (dependencies.endsWithNode) nodeState.note(START_STATE, dependencies)
   const streams = recordedStreams({ ...plan, planned }, answer)
   const devices = recordedDevices(identity.description.toolchain, dependencies)

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { serveLauncher } from '../../../src/agent/agent.ts'
+import type { ServedCall } from '../../../src/agent/call-recorder.ts'
 import { sha256 } from '../../../src/base/data/digest.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import type { ActionKey } from '../../../src/cache/digest.ts'
@@ -7,7 +9,10 @@ import { prefixOf } from '../../../src/cache/fingerprint.ts'
 import { EVERY_RESULT, ResultRules, ruleName } from '../../../src/cache/result-rules.ts'
 import { Dependencies } from '../../../src/inputs/dependencies.ts'
 import { NodeState } from '../../../src/inputs/node-state.ts'
+import { SETTINGS_STATE } from '../../../src/repeats/local-answer.ts'
 import { SimClock } from '../../sim/clock.ts'
+import { agentBench, compiled, preprocessed } from '../agent/agent-rig.ts'
+import { FakeLauncher } from '../agent/fake-launcher.ts'
 
 const [KEY, OTHER] = ['a', 'b'].map((text) => sha256(text) as ActionKey) as [ActionKey, ActionKey]
 
@@ -67,4 +72,23 @@ test('a record that was made after the cache was cleared outlasts a restart', as
   await rules.clear([KEY])
   await rules.clear([KEY])
   assert.deepEqual(startNode(saved).recorded(), recorded())
+})
+
+test('a plan is out of date if a setting changes during its compile', async () => {
+  const nodeState = new NodeState()
+  const { components } = agentBench({
+    compileOn: async () => {
+      nodeState.assign(SETTINGS_STATE, 'new')
+      return compiled()
+    },
+  })
+  const areCurrent: unknown[] = []
+  const recorder = {
+    begin: (dependencies: Dependencies) => nodeState.note(SETTINGS_STATE, dependencies),
+    served: ({ dependencies }: ServedCall) =>
+      areCurrent.push(dependencies && nodeState.isAsNoted(SETTINGS_STATE, dependencies)),
+  }
+  for (const output of ['first.o', 'second.o'])
+    await serveLauncher({ ...components, recorder }, new FakeLauncher(['-c', 'main.c', '-o', output], [], preprocessed))
+  assert.deepEqual(areCurrent, [false, true])
 })
