@@ -3,6 +3,7 @@ import { globSync } from 'node:fs'
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '../../src/base/errors.ts'
+import { isBelow } from '../../src/base/paths/is-below.ts'
 import { type CommandResult, describeResult } from '../../test/lab/command.ts'
 import type { Host } from '../../test/lab/host.ts'
 import type { Call, Deployed } from '../contenders/contender.ts'
@@ -118,6 +119,7 @@ export class Session {
   async #createTree(): Promise<void> {
     const { client } = this.#lab.field
     const { configure } = this.#project
+    if (isBelow(import.meta.dirname, WORK)) throw new Error(`the client's ${WORK} would hide this checkout; move it`)
     const work = join(client.folder, 'work')
     await mkdir(work)
     const mounted = await client.run(['mount', '--bind', work, WORK])
