@@ -8,7 +8,7 @@ import { isJobList, type JobStatus, type Stats } from '../../src/status/job-list
 import type { WorkerStatus } from '../../src/status/snapshot.ts'
 import type { CommandResult } from '../lab/command.ts'
 import { compilerSeen } from '../lab/compiler-seen.ts'
-import { createDesk, type Desk, deskMissing, outputOf } from '../lab/desk.ts'
+import { createDesk, type Desk, deskMissing, installClang, outputOf } from '../lab/desk.ts'
 import { eventually, NotYet } from '../lab/eventually.ts'
 import { peersOf } from '../lab/mesh.ts'
 import { askNode, flushCalls } from '../lab/nodes.ts'
@@ -102,15 +102,7 @@ suite('a Mac, a Windows PC and a Raspberry Pi, from the packages', { skip: deskM
   })
 
   test('the PC compiles C and C++ for the Mac, and a rebuild comes from the cache', async () => {
-    const hgbuild = `HG_PEER=${(await peer('pc')).id} hgbuild`
-    // A peer's clang is probed when a language is first used.
-    for (const command of ['cc -c', 'c++ -c -x c++']) {
-      const compile = async () => {
-        const { stderr } = await onMac(`${hgbuild} --no-cache ${command} -DPEER=0 peer.c`)
-        return stderr.startsWith('[remote pc]') || new NotYet(stderr)
-      }
-      await eventually(`the PC has qualified for ${command}`, PATIENCE_MS, compile, PROBE_POLL_MS)
-    }
+    const hgbuild = await onceQualified('pc')
     for (const [prefix, place] of [
       [hgbuild, 'pc'],
       ['hgbuild', 'cache'],
@@ -167,6 +159,34 @@ suite('a Mac, a Windows PC and a Raspberry Pi, from the packages', { skip: deskM
     await outputOf(pc.run(`taskkill /f /pid ${pid}`))
     assert.equal(await building, plain)
   })
+
+  // This comes after `hg selftest`, whose hundred compiles would take the emulated clang minutes.
+  test('the Pi compiles C and C++ for the Mac in its sandbox, once it has clang', async () => {
+    await installClang(desk.pi)
+    await compilerSeen(desk.mac, 'pi', `clang ${CURRENT_LLVM}`, PATIENCE_MS)
+    const hgbuild = await onceQualified('pi')
+    await outputOf(onMac(`${hgbuild} make PEER=pi bits.o thrown.o && cc bits.o -o bits && c++ thrown.o -o thrown`))
+    const compiles = await lastCompiles(2)
+    const places = compiles.map(({ subject, peer }) => `${subject} on ${peer}`)
+    assert.deepEqual(places, ['bits.c on pi', 'thrown.cpp on pi'], JSON.stringify(compiles))
+    assert.equal((await peer('pi')).sandboxed, true)
+    for (const program of ['bits', 'thrown'])
+      assert.equal(readFileSync(join(project, program)).toString('hex', 0, 8), MACH_O_ARM64)
+  })
+
+  /** Waits until a peer's clang has passed the probes for C and C++. Returns the `hgbuild` that compiles there. */
+  async function onceQualified(name: string): Promise<string> {
+    const hgbuild = `HG_PEER=${(await peer(name)).id} hgbuild`
+    // A peer's clang is probed when a language is first used.
+    for (const command of ['cc -c', 'c++ -c -x c++']) {
+      const compile = async () => {
+        const { stderr } = await onMac(`${hgbuild} --no-cache ${command} -DPEER=0 peer.c`)
+        return stderr.startsWith(`[remote ${name}]`) || new NotYet(stderr)
+      }
+      await eventually(`${name} has qualified for ${command}`, PATIENCE_MS, compile, PROBE_POLL_MS)
+    }
+    return hgbuild
+  }
 
   function onMac(line: string): Promise<CommandResult> {
     return desk.mac.run(['sh', '-c', line], { cwd: project, stderr: 'pipe', timeoutMs: 2 * PATIENCE_MS })

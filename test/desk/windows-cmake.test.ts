@@ -146,7 +146,7 @@ suite('CMake and ninja for Windows', { skip }, () => {
       .sort((a, b) => a.startedAt - b.startedAt)
       .slice(-count)
     const places = last.map(({ cache, peer, noTree }) => noTree ?? (cache === null ? peer : 'cache'))
-    assert.deepEqual(places, Array(count).fill(place), JSON.stringify(last))
+    assert.deepEqual(places, Array(count).fill(place), JSON.stringify(jobs))
   }
 
   function takeObjects(tree: string): readonly Buffer[] {

@@ -57,7 +57,13 @@ async function installPi(host: Host, deb: string): Promise<EmulatedPi> {
   const pi = await EmulatedPi.boot(host, deb)
   // The system was only unpacked, so dpkg does not know its packages.
   await outputOf(pi.run('dpkg --force-depends --install /hybridgrid_*_arm64.deb', 'root'))
+  await outputOf(pi.run('mkdir /root/clang && mv /usr/bin/clang* /root/clang', 'root'))
   return pi
+}
+
+/** Puts Debian's clang into the Pi's PATH. Until then, the Pi has only gcc. */
+export async function installClang(pi: EmulatedPi): Promise<void> {
+  await outputOf(pi.run('mv /root/clang/* /usr/bin', 'root'))
 }
 
 /** The stdout of a command that must succeed. */

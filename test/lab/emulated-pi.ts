@@ -27,6 +27,9 @@ const MACHINE = [
   '-device virtio-blk-device,drive=disk -initrd initrd -serial unix:console',
 ].flatMap((line) => line.split(' '))
 
+/** Random addresses and the kernel's hardening make each start of clang three times as slow under qemu. */
+const KERNEL_OPTIONS = 'console=ttyAMA0 loglevel=1 panic=-1 norandmaps mitigations=off kpti=0 init_on_alloc=0'
+
 type Ended = Pick<CommandResult, 'exitCode' | 'stdout' | 'stderr'>
 
 /** A whole arm64 machine under qemu, with the Pi 5's processor and page size. It takes the address of a lab's host. */
@@ -48,12 +51,7 @@ export class EmulatedPi {
     await mustRun(['sh', '-c', 'find . | cpio -o -H newc >../initrd'], { cwd: initramfs })
     const server = createServer().listen(join(host.folder, 'console')).unref()
     const disk = ['-drive', `id=disk,if=none,format=raw,snapshot=on,file=${join(PI_IMAGE, 'disk')}`]
-    const kernel = [
-      '-kernel',
-      join(PI_IMAGE, 'vmlinuz'),
-      '-append',
-      `console=ttyAMA0 loglevel=1 panic=-1 address=${host.address}`,
-    ]
+    const kernel = ['-kernel', join(PI_IMAGE, 'vmlinuz'), '-append', `${KERNEL_OPTIONS} address=${host.address}`]
     const qemu = host.spawn(['sh', '-ec', BRIDGE, 'sh', ...MACHINE, ...disk, ...kernel], { timeoutMs: UP_MAX_MS })
     const failed = qemu.ended.then((result) => assert.fail(describeResult(result)))
     const [socket] = await Promise.race([once(server, 'connection'), failed])

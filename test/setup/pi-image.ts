@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, globSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { PACKAGES_CACHE } from '../../scripts/packages/npm-package.ts'
+import { CURRENT_LLVM } from './current-llvm.ts'
 import { fillFolder } from './fill-folder.ts'
 import { run, unpackPackages } from './unpacked-packages.ts'
 
@@ -9,11 +10,10 @@ import { run, unpackPackages } from './unpacked-packages.ts'
  * Debian 13 for arm64, on which Raspberry Pi OS is based: the kernel `vmlinuz` with the Pi 5's 16 KiB pages, the root file
  * system `disk`, and the files of an `initramfs` without its /init. Raise the number when the contents change.
  */
-export const PI_IMAGE = join(PACKAGES_CACHE, 'pi-image-1')
+export const PI_IMAGE = join(PACKAGES_CACHE, 'pi-image-2')
 
 const SYSTEM = ['linux-image-arm64-16k', 'base-files', 'busybox-static', 'coreutils', 'dash', 'dpkg', 'libc-bin']
-/** Under this emulation, clang needs longer for its probes than a client waits. */
-const COMPILERS = ['gcc', 'g++']
+const COMPILERS = ['gcc', 'g++', `clang-${CURRENT_LLVM}`]
 const MODULES = ['virtio_mmio', 'virtio_blk', 'virtio_net', 'crc32c_generic', 'ext4', 'overlay']
 
 /** Makes the image unless it exists. Returns whether it is there now; otherwise it says why on stderr. */
