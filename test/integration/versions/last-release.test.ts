@@ -4,18 +4,21 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import type { Command } from '../../../src/cli/command.ts'
+import type { JobStatus } from '../../../src/status/job-listing.ts'
 import { describeResult, runCommand } from '../../lab/command.ts'
 import { flushNodes, nodeListens } from '../../lab/nodes.ts'
 import { storageToolsMissing } from '../../setup/storage-tools.ts'
 import { startFaultyStorage } from '../storage/faulty-storage.ts'
 import { BUCKET } from '../storage/minio.ts'
-import { SmallProject } from '../storage/small-project.ts'
+import { PATIENT, SmallProject } from '../storage/small-project.ts'
 import { undo } from '../undo.ts'
 import { buildReleased, LAST_RELEASE, releasedMissing } from './released-program.ts'
 import { bothOffer, PRESENT } from './version-node.ts'
 
-const REPORTS = ['node status', 'peers', 'stats', 'jobs', 'cache stats', 'config list']
+const REPORTS = ['node status', 'peers', 'stats', 'jobs', 'cache stats', 'config list', 'toolchains', 'network list']
 const ROUTES = ['/healthz', '/status', '/workers', '/jobs', '/builds', '/openapi.json']
+/** The paths of the lists that are the body of a report or route. */
+const MAIN_LIST = /^(?:[^:]*|peers:peers|jobs:jobs|config list:settings)$/
 
 suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing(LAST_RELEASE.commit) }, () => {
   let released = ''
@@ -78,7 +81,8 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
   })
 
   test('its nodes compile for this version, and the other way round', async (t) => {
-    const [old, present] = [installed(released, new SmallProject(t)), installed(PRESENT, new SmallProject(t))]
+    const old = installed(released, new SmallProject(t, PATIENT))
+    const present = installed(PRESENT, new SmallProject(t, PATIENT))
     await old.start('--name', 'old', '--slots', '16')
     await present.start('--name', 'present', '--peer', `127.0.0.1:${(await old.json('node status')).port}`)
     for (const compiler of ['gcc', 'g++']) {
@@ -91,6 +95,31 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
         assert.deepEqual(remote, client.object())
       }
     }
+
+    await t.test('each gets the results that the other has compiled', async () => {
+      for (const [source, first, second] of [
+        ['b.c', old, present],
+        ['secret.c', present, old],
+      ] as const) {
+        await first.run(`hgbuild --no-fallback gcc -c ${source} -o a.o`)
+        // A release has no request for a flush, but answers this only when the result is stored.
+        await first.run(`hg why ${source}`)
+        await flushNodes(present.project)
+        assert.match(await second.run(`hgbuild -v gcc -c ${source} -o a.o`), /^\[cache/m)
+        assert.deepEqual(second.object(), first.object())
+      }
+    })
+
+    await t.test('a compile with an option that it does not know runs on the client', async () => {
+      const call = ['clang', '-g', '-mllvm', '-dwarf-linkage-names=Abstract', '-c', 'a.c']
+      await bothOffer('clang', present.project.env['HG_HOME'] ?? '', old.project)
+      const peer = `HG_PEER=${(await nodeListens(old.project)).id}`
+      const told = await present.project.run('env', peer, join(PRESENT, 'bin/hgbuild'), '-v', ...call)
+      assert.match(told, /\[local peers-unable]/)
+      const ours = present.object()
+      await present.project.run(...call)
+      assert.deepEqual(ours, present.object())
+    })
   })
 })
 
@@ -139,18 +168,27 @@ async function stateOf({ json }: Installed) {
 
 /** The fields of all reports and routes, and the metrics with their types. */
 async function fieldsOf({ json, project }: Installed, compiled: string): Promise<readonly string[]> {
-  const port = (await nodeListens(project)).httpPort
-  const get = (route: string) => fetch(`http://127.0.0.1:${port}${route}`)
+  const { id, httpPort } = await nodeListens(project)
+  const get = async (route: string) => {
+    const response = await fetch(`http://127.0.0.1:${httpPort}${route}`)
+    assert.equal(response.status, 200, route)
+    return response
+  }
   const fields: string[] = (await (await get('/metrics')).text()).match(/^# TYPE .*/gm) ?? assert.fail('no metrics')
   for (const report of REPORTS) fields.push(...pathsIn(await json(report), report))
   fields.push(...pathsIn(await json(`why ${compiled}`), 'why'))
+  fields.push(...pathsIn(await json('why'), 'why of a build'))
   for (const route of ROUTES) fields.push(...pathsIn(await (await get(route)).json(), route))
+  const jobs: readonly JobStatus[] = (await json('jobs')).jobs
+  const job = jobs.find(({ subject }) => subject === compiled) ?? assert.fail(`no job for ${compiled}`)
+  for (const [name, route] of Object.entries({ job: `/jobs/${id}/${job.id}`, build: `/builds/${job.build}` }))
+    fields.push(...pathsIn(await (await get(route)).json(), name))
   return fields
 }
 
 /** Inner lists are left out, since their entries depend on timing, like the compilers that have been found so far. */
 function pathsIn(value: unknown, path: string): readonly string[] {
-  if (Array.isArray(value)) return path.includes(':') ? [] : value.flatMap((each) => pathsIn(each, path))
+  if (Array.isArray(value)) return MAIN_LIST.test(path) ? value.flatMap((each) => pathsIn(each, path)) : []
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).flatMap(([name, each]) => [`${path}:${name}`, ...pathsIn(each, `${path}:${name}`)])
 }
