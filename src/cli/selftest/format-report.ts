@@ -41,7 +41,7 @@ export function reportText(report: Report, paint: Paint, columns = DEFAULT_COLUM
       cell(cellText(check, notes), check.status === 'pass' ? markPassed : styles[check.status]),
     ),
   ])
-  const tables = fitted(peerColumns, columns - widthOf(titles)).map((group) =>
+  const tables = splitToWidth(peerColumns, columns - widthOf(titles)).map((group) =>
     textTable(titles.map((title, row) => [title, ...group.map((column) => column[row] ?? '')])),
   )
   const width = Math.min(columns, PROSE_MAX_COLUMNS)
@@ -116,7 +116,7 @@ function notesOf({ peers, linkCache, groups }: Report): readonly Note[] {
   return [...notes.values()]
 }
 
-/** It is about this machine, so it belongs to no peer's column. */
+/** Checks of this machine, which belong to no peer's column. */
 function localRows({ linkCache, groups }: Report, notes: readonly Note[]): readonly string[] {
   return Object.entries({ 'link cache': linkCache, 'preprocessing in groups': groups }).flatMap(([title, cell]) =>
     cell === undefined ? [] : `${title} on this machine: ${cellText(cell, notes)}`,
@@ -171,7 +171,7 @@ function projectRows({
 }
 
 /** Splits columns into groups that fit a width; each group has at least one. */
-function fitted(
+function splitToWidth(
   columns: readonly (readonly PaintedCell[])[],
   width: number,
 ): readonly (readonly (readonly PaintedCell[])[])[] {

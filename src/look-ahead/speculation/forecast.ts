@@ -84,17 +84,17 @@ export class Forecast<Call extends SeenCall> {
     const known = this.#entries
     const [source, output] = [this.pathOf(call.cwd, call.source), this.pathOf(call.cwd, call.output)]
     const stem = stemOf(call.output)
-    const isIt = (listed: ListedCompile) =>
+    const matches = (listed: ListedCompile) =>
       stemOf(listed.output) === stem && this.pathOf(listed.cwd, listed.source) === source
     const find = () => {
-      const matching = [...(this.#bySource.get(source)?.values() ?? [])].filter(({ listed }) => isIt(listed))
+      const matching = [...(this.#bySource.get(source)?.values() ?? [])].filter(({ listed }) => matches(listed))
       return matching.find(({ listed }) => this.pathOf(listed.cwd, listed.output) === output) ?? matching[0]
     }
     const expected = find()
     this.obstacles.note(call, expected === undefined ? [] : this.#predict(expected))
-    const ofCommand = yield* this.#listings.ofCommand(call, { output, isIt, listed: expected?.listed })
+    const ofCommand = yield* this.#listings.ofCommand(call, { output, matches, listed: expected?.listed })
     if (ofCommand !== this.#ofCommand) yield* this.#replace(ofCommand)
-    const around = find() === undefined ? yield* this.#listings.around(call, { output, isIt }) : undefined
+    const around = find() === undefined ? yield* this.#listings.around(call, { output, matches }) : undefined
     if (around !== undefined) yield* this.#add(around)
     const entry = find()
     const hasChanged = this.#entries !== known

@@ -129,21 +129,21 @@ export class Listings {
 
   /** The compiles that belong with a call which has not been listed so far, from the most reliable source that has it. */
   *around(call: SeenCall, sought: SoughtCall): Steps<Listing | undefined> {
-    const { isIt } = sought
+    const { matches } = sought
     const { cwd, env, series } = call
     if (series !== undefined) return this.#ofSeries(call, series)
     const ofParent = env.has('MAKELEVEL') ? yield* this.#ofParentMake(call, sought) : []
-    if (ofParent.some(isIt)) return { compiles: ofParent, basis: 'goals' }
+    if (ofParent.some(matches)) return { compiles: ofParent, basis: 'goals' }
     // The goals are not known, so only the program or library that needs the call's output is certain.
     const ofMake = env.has('MAKELEVEL') ? yield* this.#allOfMake(call, sought) : []
     for (const all of [ofMake, yield* this.#once(`ninja ${cwd}`, () => this.#allOfNinja(cwd))]) {
-      const own = all.find(isIt)
+      const own = all.find(matches)
       const belongs = (other: ListedCompile) => other === own || (other.group ?? other) === own?.group
       if (own !== undefined) return { compiles: all.filter(belongs), basis: 'goals' }
     }
     for (const folder of [...[...withAncestors([cwd])].slice(0, DATABASE_LEVELS), this.#command.cwd]) {
       const compiles = yield* this.#once(`database ${folder}`, () => databaseCompiles(this.#reader, folder))
-      if (!compiles.some(isIt)) continue
+      if (!compiles.some(matches)) continue
       // It also has the compiles of sub-makes that have not been read, and that may keep them private.
       for (const make of [this.#ofCommand, ...this.#makes.values()])
         if (make instanceof MakeListing) yield* make.readAll()
@@ -152,7 +152,7 @@ export class Listings {
     const { earlierBuilds } = this.#components
     const id = `recipes ${cwd} ${dirname(call.source)}`
     const compiles = earlierBuilds ? yield* this.#once(id, () => earlierCompiles(earlierBuilds, call)) : []
-    if (compiles.some(isIt)) return { compiles, basis: 'known' }
+    if (compiles.some(matches)) return { compiles, basis: 'known' }
     // Where build files list compiles, they leave the other sources out on purpose.
     const ofCommand = this.#ofCommand instanceof MakeListing ? this.#ofCommand.compiles : this.#ofCommand
     if (!call.listsNeighbours || [ofCommand, ofParent, ofMake].some((listed) => listed?.length)) return undefined

@@ -22,7 +22,7 @@ export interface MakeListingInit {
 export interface SoughtCall {
   /** Absolute, and without symlinks in its working directory. */
   readonly output: string
-  isIt(compile: ListedCompile): boolean
+  matches(compile: ListedCompile): boolean
   /** Its compile, if the caller knows it from an earlier listing. */
   readonly listed?: ListedCompile | undefined
 }
@@ -31,7 +31,7 @@ export interface SoughtCall {
 const MAKEFILE_WORK = 20_000
 /** A build may generate many included files, one after the other. */
 const RESTARTS_MAX = 3
-/** How many of them are looked for at each call. */
+/** The most missing makefiles to check per call. */
 const MISSING_MAX = 8
 
 /**
@@ -122,9 +122,9 @@ export class MakeListing {
   }
 
   /** The index of a call's compile, or -1. */
-  *#search({ output, isIt }: SoughtCall): Steps<number> {
+  *#search({ output, matches }: SoughtCall): Steps<number> {
     const tried = new Set<SubMake>()
-    const isSought = (step: MakeStep) => isCompile(step) && isIt(step)
+    const isSought = (step: MakeStep) => isCompile(step) && matches(step)
     let found = this.#steps.find(isSought)
     while (found === undefined) {
       const mayTry = tried.size < SUB_MAKES_PER_SEARCH && this.#unlistedInARow <= UNLISTED_CALLS_MAX

@@ -32,7 +32,7 @@ export interface TreeParts {
 /** The paths that a tree was derived from. It stays valid while these are unchanged. */
 export interface ExaminedPaths {
   readonly files: readonly FileEntry[]
-  /** The failed lookups that their directories prove. */
+  /** Headers that a directory listing shows to be absent. */
   readonly unlisted: readonly AbsentNames[]
   /** The other failed lookups. */
   readonly probed: readonly FileEntry[]
