@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { programsMissing } from '../lab/support.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
@@ -78,13 +79,16 @@ async function build(compiler: keyof typeof COMPILERS, folder: string, { remade 
   const lines = [...(remade ? [make] : []), ...SOURCES.map((source) => `${use} -c ${source} -o ${source}.o`)]
   const called = lines.map((line) => [compiler, ...line.replaceAll('$PWD', folder).split(' ')])
   const said = called.map((words) => run(folder, [HGBUILD, '--quiet', ...words], env))
-  const jobs = await mesh.jobsOf(env.HG_BUILD)
-  assert.equal(jobs.length, lines.length)
-  const places = jobs
-    .toSorted((a, b) => a.startedAt - b.startedAt)
-    .map(({ cache, reason }) => (cache === null ? (reason ?? 'peer') : 'cache'))
+  const places = await placesOf(env.HG_BUILD)
+  assert.equal(places.length, lines.length)
   const plain = () => called.map((words) => run(folder, words))
   return { places: places.join(' '), said, plain }
+}
+
+async function placesOf(build: string): Promise<readonly string[]> {
+  return (await mesh.jobsOf(build))
+    .toSorted((a, b) => a.startedAt - b.startedAt)
+    .map(({ cache, reason }) => (cache === null ? (reason ?? 'peer') : 'cache'))
 }
 
 function objects(folder: string) {
@@ -141,3 +145,37 @@ for (const compiler of ['gcc', 'clang'] as const) {
     })
   })
 }
+
+describe('headers behind the sources of a call', { skip: programsMissing('gcc') }, () => {
+  const folder = join(root, 'behind')
+
+  /** Runs a command in a new checkout. gcc's precompiled headers differ in each run, so only their names count. */
+  function outcome(words: readonly string[], env: Readonly<Record<string, string>> = {}) {
+    checkOut(folder, 1_700_000_000)
+    mkdirSync(join(folder, 'sub'))
+    writeFileSync(join(folder, 'sub/other.h'), 'int other(void);\n')
+    for (const name of ['broken.c', 'broken.h']) writeFileSync(join(folder, name), '#error broken\n')
+    const said = run(folder, words, env)
+    return { said, objects: objects(folder), names: readdirSync(folder, { recursive: true }).sort() }
+  }
+
+  for (const [line, ...expected] of [
+    ['gcc -g -c one.c all.h.c all.h', 'peer peer precompiled-header', 'cache cache cache'],
+    ['g++ -g -c one.c sub/other.h', 'peer precompiled-header', 'cache cache'],
+    ['gcc -MD -c one.c all.h value.h', 'peer several-sources', 'cache several-sources'],
+    ['gcc -g -shared one.c all.h -o linked.o', 'peer precompiled-header', 'cache precompiled-header'],
+    ['gcc -O1 -c one.c broken.h', 'peer precompiled-header', 'cache precompiled-header'],
+    ['gcc -c broken.c all.h', 'remote-failed several-sources'],
+    ['gcc -g -MD -c all.h one.c', 'several-sources'],
+  ] as const) {
+    test(`give the plain results: ${line}`, async () => {
+      const plain = outcome(line.split(' '))
+      for (const places of expected) {
+        builds += 1
+        const env = { ...mesh.env, HG_BUILD: `precompiled-${builds}` }
+        assert.deepEqual(outcome([HGBUILD, '--quiet', ...line.split(' ')], env), plain)
+        assert.equal((await placesOf(env.HG_BUILD)).toSorted().join(' '), places)
+      }
+    })
+  }
+})

@@ -4,6 +4,7 @@ import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { CommandLine } from './classified-line.ts'
 import { hasDependencyOptions } from './dependency-options.ts'
+import { trailingHeaders } from './header-inputs.ts'
 import type { ClassifiedOption, CompilerCall, Invocation, SeparateCalls } from './invocation.ts'
 import { linesOfSources } from './lines-of-sources.ts'
 import type { FileReader } from './local-files.ts'
@@ -47,6 +48,7 @@ export function compilesAndLink(
   { args, cwd, family }: CompilerCall,
   files: Pick<FileReader, 'exists' | 'identify'>,
   line: CommandLine,
+  headers: readonly string[],
 ): SeparateCalls | undefined {
   const { sources, output = 'a.out', options, dependencies, refusal, suffixes, namedOutputs, architectures } = line
   const names = sources.map(({ name }) => name)
@@ -62,7 +64,8 @@ export function compilesAndLink(
   if (outputsCollide(files, cwd, { inputs: [...names, ...line.linkerInputs], outputs: [output] })) return undefined
 
   const prefix = `${output.slice(0, -baseName(output).length)}.hg-${sha256([output, ...names].join('\0')).slice(0, 12)}`
-  const objects = new Map(names.map((name, index) => [name, `${prefix}-${index}`]))
+  const compiled = names.slice(0, names.length - headers.length)
+  const objects = new Map(compiled.map((name, index) => [name, `${prefix}-${index}`]))
   // gcc's specs may let a flag like -shared or -static change the compile. clang would call it unused.
   const keepsFlags = !FAMILIES[family].driver.warnsOfUnusedOptions
   const read = options.filter(
@@ -78,7 +81,7 @@ export function compilesAndLink(
     ]),
     link: {
       args: args.map((arg) => objects.get(arg) ?? arg),
-      sources: names,
+      sources: compiled,
       objects: [...objects.values()],
       prefix,
     },
@@ -102,7 +105,12 @@ export function separateCalls(
   line: CommandLine,
   parse: (call: CompilerCall) => Invocation,
 ): SeparateCalls | undefined {
-  const calls = (line.mode === 'link' ? compilesAndLink : separateCompiles)(call, files, line)
+  const calls = (line.mode === 'link' ? compilesAndLink : separateCompiles)(
+    call,
+    files,
+    line,
+    trailingHeaders(call, line),
+  )
   return calls?.compiles.every((args) => isPlainCompile(parse({ ...call, args }))) ? calls : undefined
 }
 
@@ -111,6 +119,7 @@ function separateCompiles(
   call: CompilerCall,
   files: Pick<FileReader, 'exists'>,
   { sources, mode, output, linkerInputs, readsStdin, explicitLanguage, options, dependencies, refusal }: CommandLine,
+  headers: readonly string[],
 ): SeparateCalls | undefined {
   const { args, cwd } = call
   const names = sources.map(({ name }) => name)
@@ -121,10 +130,11 @@ function separateCompiles(
   if (args.includes('--') || options.some(needsOneCall)) return undefined
   // The driver reports missing files before any other output, so splitting the call would reorder messages.
   const there = names.every((name) => isFileName(name) && !isDevice(name) && files.exists(inFolder(cwd, name)))
-  const objects = new Set(names.map((name) => withSuffix(baseName(name), '')))
-  if (!there || objects.size < names.length) return undefined
-  const compiles = linesOfSources(args, names)
-  return compiles && { compiles }
+  const compiled = names.slice(0, names.length - headers.length)
+  const objects = new Set(compiled.map((name) => withSuffix(baseName(name), '')))
+  if (!there || objects.size < compiled.length) return undefined
+  const compiles = linesOfSources(args, names)?.slice(0, compiled.length)
+  return compiles && { compiles, ...(headers.length > 0 && { headers: args.filter((arg) => !compiled.includes(arg)) }) }
 }
 
 function isPlainCompile(invocation: Invocation): boolean {

@@ -170,6 +170,8 @@ export interface LocalInvocation {
 export interface SeparateCalls {
   /** One for each source. */
   readonly compiles: readonly (readonly string[])[]
+  /** The call that then precompiles the headers of `-c *.c *.h`. A link keeps such headers among its own arguments. */
+  readonly headers?: readonly string[]
   /** The link of their objects, which are temporary and whose names begin with `prefix`. */
   readonly link?: {
     readonly args: readonly string[]

@@ -18,6 +18,7 @@ import { mayHaveLinkerScript, separateCalls, warnsInLink } from './compile-and-l
 import { isConfigureTest, isStdinTest } from './configure-test.ts'
 import { dependencyOutput, noDependencyOptions } from './dependency-options.ts'
 import { takesDeploymentTargetFromEnvironment } from './deployment-target.ts'
+import { defaultPrecompiledName } from './header-inputs.ts'
 import {
   CAUSE_MAX_LENGTH,
   type CompileInvocation,
@@ -183,14 +184,15 @@ function configureTest(parsed: ParsedCall): LocalInvocation | undefined {
 
 /**
  * Recognizes a call that builds a precompiled header. It runs locally, where its users wait for it, but the result is
- * cached. It must have `-o`, because compilers disagree on the default name.
+ * cached.
  */
 function precompiledHeader(parsed: ParsedCall): LocalInvocation | undefined {
   const { call, line } = parsed
-  const { precompiles, mode, output, forcedIncludes } = line
-  if (!precompiles || output === undefined || !(mode === 'object' || mode === 'link')) return undefined
+  const { precompiles, mode, forcedIncludes } = line
+  const output = precompiles ? (line.output ?? defaultPrecompiledName(call, line)) : undefined
+  if (output === undefined || !(mode === 'object' || mode === 'link')) return undefined
   if (FAMILIES[call.family].precompiled.chainsForcedIncludes && forcedIncludes.length > 0) return undefined
-  const made = { ...line, precompiles: false, mode: 'object' } as const
+  const made = { ...line, precompiles: false, output, mode: 'object' } as const
   const invocation = acceptedCompile({ ...parsed, line: made })
   if (invocation.kind === 'local') return undefined
   return { ...local('precompiled-header', 'heavy'), localOnly: { ...invocation, mode: 'precompile' } }

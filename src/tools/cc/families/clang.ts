@@ -46,6 +46,7 @@ export const CLANG: Family = {
   precompiled: {
     suffixes: ['.pch', '.gch'],
     namesUsedHeader: [],
+    defaultSuffix: undefined,
     replacesFirstInclude: false,
     chainsForcedIncludes: true,
     recordsFileTimes: (args) => !args.includes('-fno-pch-timestamp'),

@@ -101,6 +101,8 @@ interface PrecompiledTraits {
   readonly suffixes: readonly string[]
   /** The options with which its preprocessed text names the one that a compile would use. */
   readonly namesUsedHeader: readonly string[]
+  /** What it appends to a header's path if the call has no `-o`. Undefined if that depends on the version. */
+  readonly defaultSuffix: string | undefined
   /** Whether it looks for one for the source and its first `#include`, and not only for `-include`. */
   readonly replacesFirstInclude: boolean
   /** Whether making one starts from the precompiled form of an `-include`, even if that is the file being replaced. */

@@ -47,6 +47,7 @@ export const GCC: Family = {
   precompiled: {
     suffixes: ['.gch'],
     namesUsedHeader: ['-fpch-preprocess'],
+    defaultSuffix: '.gch',
     replacesFirstInclude: true,
     chainsForcedIncludes: false,
     recordsFileTimes: () => false,

@@ -4,7 +4,7 @@ import { BufferedLauncher, type BufferedResult, replay } from '../../../executio
 import type { Call } from '../../../execution/calls/call.ts'
 import type { LauncherConnection } from '../../../execution/calls/launcher-connection.ts'
 import { leaveToCompiler } from '../../../execution/planning/delivery.ts'
-import { runParts, splitInto } from '../../../execution/planning/parts.ts'
+import { type Part, runParts, splitInto } from '../../../execution/planning/parts.ts'
 import type { SeparateCalls } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
 
@@ -13,14 +13,15 @@ const COMPILES_AT_ONCE = 4
 /** A compile writes an object and a dependency file. */
 const COMPILES_MAX = LAUNCHER_FILES_MAX / 2
 
-/** Splits a call into one compile for each source, and a link if it has one. Undefined if it has to run as one. */
+/** Splits a call into one compile for each source, and a call for its link or headers. Undefined if it has to run as one. */
 export function splitCompiles(
   components: CcComponents,
   call: Call,
-  { compiles, link }: SeparateCalls,
+  { compiles, headers, link }: SeparateCalls,
 ): Split | undefined {
   if (compiles.length > COMPILES_MAX) return undefined
   const parts = compiles.map((args) => ({ args }))
+  if (headers !== undefined) return { logsParts: true, serve: compilesThenRest(components, parts, headers) }
   if (link === undefined) return splitInto(parts, { logsParts: true, atOnce: COMPILES_AT_ONCE, combine: endAsDriver })
   // The link would no longer name the private sources, so its LTO partitions could leave the machine.
   if (call.options.remote && components.privacy.ofJob({ call }) !== undefined) return undefined
@@ -33,21 +34,29 @@ export function splitCompiles(
         // A parallel build may run one recipe twice at once, and each call would remove the other's objects.
         if (claim.unlessShared(() => true) === undefined) return false
         for (const object of link.objects) launcher.temporary(object)
-        const results = await runParts(whole, parts, COMPILES_AT_ONCE, run)
-        // Drivers differ in what they do after a compile has failed.
-        if (!results?.every((result) => result.exitCode === 0 && !hasDriverMessage(result))) return false
-        for (const result of results) await replay(launcher, result)
-        launcher.commit()
-        const linker = await launcherOfLink(launcher, link.args)
-        await run({ ...whole, launcher: linker }).catch(async (error: unknown) => {
-          launcher.closed.throwIfAborted()
-          await leaveToCompiler(components, linker, error)
-        })
-        return true
+        return await compilesThenRest(components, parts, link.args)(whole, run)
       } finally {
         claim.end()
       }
     },
+  }
+}
+
+/** Runs the compiles, writes their objects, and then runs the rest of the call, whose arguments are `args`. */
+function compilesThenRest(components: CcComponents, parts: readonly Part[], args: readonly string[]): Split['serve'] {
+  return async (whole, run) => {
+    const { launcher } = whole
+    const results = await runParts(whole, parts, COMPILES_AT_ONCE, run)
+    // Drivers differ in what they do after a compile has failed.
+    if (!results?.every((result) => result.exitCode === 0 && !hasDriverMessage(result))) return false
+    for (const result of results) await replay(launcher, result)
+    launcher.commit()
+    const rest = await launcherOfRest(launcher, args)
+    await run({ ...whole, launcher: rest }).catch(async (error: unknown) => {
+      launcher.closed.throwIfAborted()
+      await leaveToCompiler(components, rest, error)
+    })
+    return true
   }
 }
 
@@ -63,8 +72,8 @@ export async function endAsDriver(
   return launcher.exit(Math.max(...results.map(({ exitCode }) => exitCode)))
 }
 
-/** The link holds nothing back. It runs as a child, so that the launcher can remove the objects afterwards. */
-async function launcherOfLink(real: LauncherConnection, args: readonly string[]): Promise<LauncherConnection> {
+/** The rest of a call holds nothing back. It runs as a child, so that the launcher can remove a link's objects afterwards. */
+async function launcherOfRest(real: LauncherConnection, args: readonly string[]): Promise<LauncherConnection> {
   /** A launcher starts no child after it could not write an object. */
   let lacksObject = false
   const run: LauncherConnection['run'] = async (request) => {

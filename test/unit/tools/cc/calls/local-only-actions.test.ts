@@ -144,13 +144,15 @@ describe('a precompiled header', () => {
       assert.deepEqual(made(family, 'a.h -o a.h.gch'), kept)
       assert.deepEqual(made(family, '-Winvalid-pch -x c++-header -MD -MF a.d -o a.h.gch -c a.h.cxx'), [...kept, 'a.d'])
     }
+    assert.deepEqual(made('gcc', '-c a.h'), kept)
     const asCmake = '-Xclang -emit-pch -Xclang -include -Xclang /w/a.h -x c-header -o a.h.gch -c a.h.c'
     assert.deepEqual(made('clang', `${asCmake} -fpch-instantiate-templates`), kept)
     assert.deepEqual(made('gcc', '-x c-header -include a.h -o a.h.gch -c a.h.c'), kept)
   })
 
   for (const [why, family, line] of [
-    ['the compiler names it', 'gcc', '-c a.h'],
+    ['its name depends on the version', 'clang', '-c a.h'],
+    ['the compiler also names a dependency file', 'gcc', '-MD -c a.h'],
     ['there are two', 'gcc', '-c a.h b.h -o a.h.gch'],
     ['it is assembly', 'gcc', '-S a.h -o a.s'],
     ['an option is not known', 'gcc', '-c --frobnicate a.h -o a.h.gch'],

@@ -6,7 +6,7 @@ function separate(family: 'gcc' | 'clang', line: string): readonly string[] | un
   const files = { read: () => undefined, mayBeReplaced: () => true, exists: (path: string) => !path.includes('absent') }
   const invocation = parseInvocation({ family, tool: family, args: line.split(' '), cwd: '/w', env: new Map() }, files)
   const calls = invocation.kind === 'local' ? invocation.separate : undefined
-  const lines = calls && [...calls.compiles, ...(calls.link ? [calls.link.args] : [])]
+  const lines = calls && [...calls.compiles, calls.headers, calls.link?.args].filter((args) => args !== undefined)
   return lines?.map((args) => args.join(' ').replace(/\.hg-\w{12}-/g, 'OBJECT'))
 }
 
@@ -17,6 +17,10 @@ describe('a compile of several sources', () => {
       assert.deepEqual(separate(family, '-O2 a.c -MD sub/b.cc -c -DX=1'), lines)
     })
   }
+
+  test('leaves the headers behind its sources to a last call', () => {
+    assert.deepEqual(separate('gcc', '-c a.c b.c a.h b.h -g'), ['-c a.c -g', '-c b.c -g', '-c a.h b.h -g'])
+  })
 
   for (const [why, line] of [
     ['both would be one file', '-c a.c sub/a.c'],
@@ -29,7 +33,9 @@ describe('a compile of several sources', () => {
     ['the command line is recorded', '-frecord-gcc-switches -c a.c b.c'],
     ['a compile would stay here', '-fplugin=x.so -c a.c b.c'],
     ['further files are written', '-gsplit-dwarf -c a.c b.c'],
-    ['one is a header', '-c a.c b.h'],
+    ['a source may read a header that was just precompiled', '-c a.c b.h b.c'],
+    ['all are headers', '-c a.h b.h'],
+    ['a header is not there', '-c a.c absent.h'],
   ] as const) {
     test(`is one call where ${why}: ${line}`, () => assert.equal(separate('gcc', line), undefined))
   }
@@ -42,6 +48,10 @@ describe('a call that compiles and links', () => {
       '-c -O2 sub/a.c -o out/OBJECT1',
       '-O2 out/OBJECT0 -lm out/OBJECT1 c.o -Wl,-z,now -o out/program',
     ])
+  })
+
+  test('leaves the headers behind its sources to the link', () => {
+    assert.deepEqual(separate('gcc', 'a.c a.h -o program'), ['-c a.c -o OBJECT0', 'OBJECT0 a.h -o program'])
   })
 
   test('is split despite linker options that only resemble a script', () => {
@@ -61,7 +71,8 @@ describe('a call that compiles and links', () => {
     ['a language is named', 'gcc', 'a.c -x c++ b.c'],
     ['the output is a device', 'gcc', 'a.c b.c -o /dev/null'],
     ['a source is not there', 'gcc', 'a.c absent.c'],
-    ['one is a header', 'gcc', 'a.c b.h'],
+    ['a header comes first', 'gcc', 'b.h a.c'],
+    ['one is a header', 'clang', 'a.c b.h'],
     ['a script may select objects by name', 'gcc', 'a.c b.c -T board.ld'],
     ['a script may select objects by name', 'gcc', 'a.c b.c -Wl,--gc-sections,-Tboard.ld'],
     ['a script may select objects by name', 'clang', 'a.c b.c -Xlinker --script=board.ld'],
