@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
@@ -8,7 +9,9 @@ import {
   type Running,
   startCommand,
 } from '../lab/command.ts'
+import { type CpuGroup, cpuGroups, inGroup } from '../lab/cpu-group.ts'
 import { eventually } from '../lab/eventually.ts'
+import { LAB_PREFIX, removeGroup } from '../lab/sweep.ts'
 import { USER } from './base-systems.ts'
 
 export interface MachineInit {
@@ -62,6 +65,8 @@ export class Machine {
   /** The directory that has every file written since the boot. */
   readonly written: string
   readonly #unshare: Running
+  /** Gives it a share of the CPU. A worker compiles at low priority, so other machines would otherwise starve it. */
+  readonly #group: CpuGroup | undefined = cpuGroups()?.create(`${LAB_PREFIX}${process.pid}-${randomUUID()}`, undefined)
 
   private constructor(written: string, unshare: Running) {
     this.written = written
@@ -83,8 +88,9 @@ export class Machine {
       BOOT_MAX_MS,
       () => !unshare.alive() || existsSync(machine.path('/run/booted')),
     )
-    if (!unshare.alive()) throw new Error(describeResult(await unshare.ended))
-    return machine
+    if (unshare.alive()) return machine
+    await machine.stop()
+    throw new Error(describeResult(await unshare.ended))
   }
 
   /** Joins two machines by a cable. Returns the other's address. */
@@ -150,7 +156,8 @@ export class Machine {
       LANG: 'C.UTF-8',
       ...env,
     }).map(([name, value]) => `${name}=${value}`)
-    return startCommand([...enter, ...become, 'env', '-i', `--chdir=${cwd}`, ...variables, 'sh', '-ec', line], options)
+    const command = [...enter, ...become, 'env', '-i', `--chdir=${cwd}`, ...variables, 'sh', '-ec', line]
+    return startCommand(this.#group ? inGroup(this.#group, command) : command, options)
   }
 
   run(line: string, options?: MachineCommand): Promise<CommandResult> {
@@ -168,5 +175,6 @@ export class Machine {
   async stop(): Promise<void> {
     this.#unshare.kill('SIGKILL')
     await this.#unshare.ended
+    if (this.#group) removeGroup(this.#group)
   }
 }

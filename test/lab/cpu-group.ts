@@ -40,6 +40,12 @@ export function cpuGroups(): CpuGroups | undefined {
   return version2 === undefined ? undefined : groupsOfVersion2(version2)
 }
 
+/** The command line that runs a command as a member of a group. */
+export function inGroup({ memberFiles }: CpuGroup, command: readonly string[]): readonly string[] {
+  const joins = memberFiles.map((file) => `echo $$ >'${file}'`)
+  return ['sh', '-c', [...joins, 'exec "$@"'].join(' && '), 'sh', ...command]
+}
+
 /** The part of a group that both versions share; version 1 has a folder for each controller. */
 export function groupOf(folders: readonly string[]): Omit<CpuGroup, 'usedSeconds' | 'hasQuota' | 'limit'> {
   const memberFiles = folders.map((folder) => join(folder, 'cgroup.procs'))

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { cpuGroups } from '../lab/cpu-group.ts'
+import { cpuGroups, inGroup } from '../lab/cpu-group.ts'
 import { LAB_PREFIX, removeGroup } from '../lab/sweep.ts'
 
 /** Twice the default in each version of cgroups, because each host of a LAN test has a group, too. */
@@ -21,10 +21,9 @@ export async function withOwnCpuShare<T extends { readonly cpuSeconds: number }>
   count += 1
   const group = groups.create(`${LAB_PREFIX}${process.pid}-tests-${count}`, undefined)
   const [weightFile, weight] = WEIGHT[groups.version]
-  const joins = group.memberFiles.map((file) => `echo $$ >'${file}'`)
   try {
     writeFileSync(join(group.folders[0] ?? '', weightFile), weight)
-    const result = await run(['sh', '-c', [...joins, 'exec "$@"'].join(' && '), 'sh', ...command])
+    const result = await run(inGroup(group, command))
     // The group also counts detached nodes, but not the hosts of a LAN.
     return { ...result, cpuSeconds: Math.max(result.cpuSeconds, group.usedSeconds() ?? 0) }
   } finally {
