@@ -134,8 +134,8 @@ suite('a simulated Mac beside another Mac and a Linux node with clang 19', { ski
     const { read, build, run, assertSameAsPlain, watch } = project('compatible', C, '-g')
     const peer = `HG_PEER=${(await peersOf(mac)).find(({ name }) => name === lab.host(LINUX).name)?.id}`
     const compileThere = async () => {
-      const { stderr } = await run('env', peer, 'hgbuild', '-v', '--compatible', '--no-cache', 'make', '-B', 'b.o')
-      return stderr.includes(`[remote ${lab.host(LINUX).name}`) || new NotYet(stderr)
+      const { stderr } = await run('env', peer, 'hgbuild', '--compatible', '--no-cache', 'make', '-B', 'b.o')
+      return stderr.includes(`1 compile: 1 on ${lab.host(LINUX).name}`) || new NotYet(stderr)
     }
     await eventually('the clang of Linux has qualified', PATIENCE_MS, compileThere, POLL_MS)
     const { reports, compiles } = await watch(context)
