@@ -93,6 +93,8 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
   ): Promise<Outcome> {
     const step = job.policy.priority === 'build' ? identity.step : undefined
     const explained = step && components.previousActions.explainMiss(step, identity.description)
+    // Colleagues' compiles start in the same order, but end in any.
+    const isCompared = explained?.code === 'first-time' && drawSample(components, job, identity)
     // A guess has done this for the job that takes it over.
     if (components.recentManifests && !continuesGuess(job)) identity.onRun?.(components.recentManifests)
     const running = runAndStore(withReplica(job, identity, lease), identity, signal)
@@ -106,7 +108,7 @@ export function cachingExecutor(components: ExecutorComponents, inner: Executor)
     components.compileLookups.note(replicaHadIt)
     if (replicaHadIt) return outcome
     const miss = missed.reason ?? explained
-    if (outcome.exitCode || (outcome.place.at === 'local' && outcome.place.reason === 'no-peers'))
+    if (!isCompared || outcome.exitCode || (outcome.place.at === 'local' && outcome.place.reason === 'no-peers'))
       return { ...outcome, miss }
     return { ...outcome, miss: await comparedWithColleagues(components, job, identity, miss) }
   }
@@ -259,6 +261,14 @@ function withReplica(job: Job, { isKnownToWorkers }: ActionIdentity, lease: Leas
   return { ...job, action: { ...job.action, command }, lease: lease ?? job.lease }
 }
 
+/** Counts a build's miss, and returns whether to compare it with colleagues' compiles. */
+function drawSample({ previousActions }: ExecutorComponents, job: Job, { description }: ActionIdentity): boolean {
+  const { build } = job.call.options
+  const { isPrivate, sharing } = job.policy.cache ?? {}
+  if (build === undefined || isPrivate || !sharing?.replicas) return false
+  return previousActions.isSampled(build, description)
+}
+
 const NAME = 'directories'
 
 /**
@@ -266,15 +276,12 @@ const NAME = 'directories'
  * have unrelated keys, so a sample of such compiles leaves a manifest with a digest of its paths. It only ever serves as advice.
  */
 async function comparedWithColleagues(
-  { cache, previousActions, privacy }: ExecutorComponents,
+  { cache, privacy }: ExecutorComponents,
   job: Job,
   { step, description }: ActionIdentity,
   miss: MissReason,
 ): Promise<MissReason> {
-  const { build } = job.call.options
-  const { isPrivate, sharing: allowed } = job.policy.cache ?? {}
-  if (miss.code !== 'first-time' || build === undefined || isPrivate || !allowed?.replicas) return miss
-  const advice = previousActions.isSampled(build, description) ? step?.advice?.('files') : undefined
+  const advice = miss.code === 'first-time' ? step?.advice?.('files') : undefined
   if (advice === undefined || privacy.ofJob(job) !== undefined) return miss
   const key = sha256(`${NAME}\0${withoutPaths(description)}`) as string as ActionKey
   const bytes = Buffer.from(sha256([description.cwd, ...description.tree.files.map(({ path }) => path)].join('\0')))
