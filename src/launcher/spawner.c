@@ -3,6 +3,7 @@
 #include "spawner.h"
 
 #include <stdlib.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "agent-socket.h"
@@ -48,6 +49,11 @@ static bool handle_commands(void) {
   return received == FRAME_INCOMPLETE;
 }
 
+/* We adopt what a program leaves running, such as its tracer. Call this only while no program runs. */
+static void reap_orphans(void) {
+  while (waitpid(-1, NULL, WNOHANG) > 0) continue;
+}
+
 void serve_as_spawner(void) {
   use_as_agent(NODE_DESCRIPTOR);
   install_signal_handlers(kill_children);
@@ -55,6 +61,7 @@ void serve_as_spawner(void) {
     struct pollfd fds[1 + CHILDREN_POLL_MAX] = {{.fd = agent_fd(), .events = POLLIN}};
     nfds_t count = 1 + poll_children(fds + 1);
     bool has_command = wait_for(fds, count, count > 1 ? CHILD_POLL_MS : -1) > 0 && fds[0].revents != 0;
+    if (count == 1) reap_orphans();
     if (has_command && !(receive_from_agent() && handle_commands())) break;
     if (count > 1 && !serve_children()) break;
   }

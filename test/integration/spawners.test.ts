@@ -37,6 +37,15 @@ test('a program that cannot start or is cancelled has no result, and the next on
   assert.deepEqual([await sleeping, (await shell('true'))?.exitCode], [undefined, 0])
 })
 
+test('a process that outlives its program does not remain as a zombie', async () => {
+  const pid = `${(await shell('sleep 600 & echo $!'))?.stdout}`.trim()
+  const state = () => spawnSync('ps', ['-o', 'stat=', '-p', pid], { encoding: 'utf8' }).stdout.trim()
+  process.kill(Number(pid))
+  await eventually('it has ended', 20_000, async () => /^(Z|$)/.test(state()))
+  await shell('true')
+  assert.equal(state(), '')
+})
+
 const queries = queriesThrough({ clock: systemClock, runInNode: spawners.run }, new AbortController().signal)
 
 test('a compiler query is started by a launcher, with exactly its own environment', async () => {
