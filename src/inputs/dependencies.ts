@@ -110,6 +110,8 @@ export class Dependencies {
   readonly programs = new Map<string, readonly string[]>()
   /** The variables whose values count. */
   readonly variables = new Set<string>()
+  /** The variables that only describe the terminal. They count if the terminal does. */
+  readonly terminalVariables = new Set<string>()
   /** Each pattern by which variables were selected, with the names that matched. */
   readonly matchedNames = new Set<string>()
   /** The slots of `NodeState` that count, with their values. */

@@ -1,11 +1,20 @@
 import { noting } from './dependencies.ts'
 
+type NotedAs = 'variables' | 'terminalVariables'
+
 /** A call's environment, which notes what is read. A loop reads all names or values, so prefer `namesMatching`. */
 export class Variables implements ReadonlyMap<string, string> {
   readonly #values: ReadonlyMap<string, string>
+  readonly #notedAs: NotedAs
 
-  constructor(values: ReadonlyMap<string, string>) {
+  constructor(values: ReadonlyMap<string, string>, notedAs: NotedAs = 'variables') {
     this.#values = values
+    this.#notedAs = notedAs
+  }
+
+  /** The same variables, for a reader that only wants to know how a terminal shows messages. */
+  static forTerminal(env: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+    return new Variables(Variables.unnoted(env), 'terminalVariables')
   }
 
   /** The same variables without notes, for a reader that adds its own dependency. */
@@ -14,7 +23,7 @@ export class Variables implements ReadonlyMap<string, string> {
   }
 
   get(name: string): string | undefined {
-    noting()?.variables.add(name)
+    noting()?.[this.#notedAs].add(name)
     return this.#values.get(name)
   }
 
@@ -48,7 +57,7 @@ export class Variables implements ReadonlyMap<string, string> {
   }
 
   #all(): ReadonlyMap<string, string> {
-    for (const name of this.keys()) noting()?.variables.add(name)
+    for (const name of this.keys()) noting()?.[this.#notedAs].add(name)
     return this.#values
   }
 }

@@ -7,15 +7,20 @@ import {
 } from '../protocols/launcher-messages.ts'
 import type { LocalAnswer, NotedPlan } from './local-answer.ts'
 
+/** Whether an answer could differ in a pipe or at another terminal. */
+export function dependsOnTerminal(planned: Planned, { commands }: LocalAnswer): boolean {
+  const prints = commands.some((command) => command.type === 'print' && command.bytes.length > 0)
+  return prints || planned.terminalAffectsOnlyMessages !== true
+}
+
 /** Two bytes: the flags of the hello on which an answer depends, and those of them that are set. */
 export function recordedStreams(
   { call: { hello }, planned, dependencies }: NotedPlan & { readonly planned: Planned },
-  { commands }: LocalAnswer,
+  answer: LocalAnswer,
 ): Uint8Array {
   const allCount = planned.terminalAffectsOnlyMessages !== true
-  const prints = commands.some((command) => command.type === 'print' && command.bytes.length > 0)
   const counted = [
-    { bit: STDERR_IS_TERMINAL, isSet: hello.stderrIsTerminal, counts: allCount || prints },
+    { bit: STDERR_IS_TERMINAL, isSet: hello.stderrIsTerminal, counts: dependsOnTerminal(planned, answer) },
     { bit: STDOUT_IS_TERMINAL, isSet: hello.stdoutIsTerminal, counts: allCount },
     { bit: STREAMS_ARE_SEPARATE, isSet: hello.streamsAreSeparate, counts: allCount },
     { bit: JOBSERVER_IS_CLOSED, isSet: hello.jobserverIsClosed, counts: dependencies.variables.has('MAKEFLAGS') },

@@ -15,7 +15,7 @@ import { newVersion, versionsIn, withVersion } from './record-format.ts'
 import type { RecordWriter } from './record-writer.ts'
 import { recordedDevices } from './recorded-devices.ts'
 import { pathsObstacle, writePaths } from './recorded-paths.ts'
-import { recordedStreams } from './recorded-streams.ts'
+import { dependsOnTerminal, recordedStreams } from './recorded-streams.ts'
 
 export type WriteRecordComponents = LocalAnswerComponents & {
   readonly records: Pick<CallRecords, 'read' | 'replace'>
@@ -51,6 +51,8 @@ export async function writeRecord(
   const commands = await recordCommands(components.blobs, answer)
   if (commands === undefined) return { obstacle: 'the cache has no room' }
   const inputs = privacy.inputsOf({ call, action: planned.action })
+  if (dependsOnTerminal(planned, answer))
+    for (const variable of dependencies.terminalVariables) dependencies.variables.add(variable)
   const environment = await components.environments.of(call, dependencies)
   if (inputs === undefined || environment === undefined) return { obstacle: 'its environment or its destinations' }
   const { variables, destinations } = environment

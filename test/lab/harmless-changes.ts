@@ -18,6 +18,7 @@ const HARMLESS_CHANGES: Readonly<Record<string, Change>> = {
   'a jobserver': (command, value) => `export MAKEFLAGS=-j${2 + (value % 2)}; ${command}`,
   'one log file': (command) => `(${command}) >log 2>&1`,
   'no output': (command) => `(${command}) >/dev/null 2>&1`,
+  'another TERM': (command) => `export TERM=screen COLORTERM=truecolor; ${command}`,
   'a terminal': (command, value) =>
     `script -qec 'stty cols ${80 + value}; ${command.replaceAll("'", "'\\''")}' /dev/null`,
 }

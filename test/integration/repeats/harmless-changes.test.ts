@@ -37,6 +37,21 @@ test('a record with warnings serves a log file, but not a terminal', { skip }, a
   assert.equal(await atTerminal(`hgbuild --quiet ${compile}`), await atTerminal(compile))
 })
 
+test('another kind of terminal matters only to records with warnings', { skip }, async (t) => {
+  const folder = new RepeatFolder(t, { 'a.c': 'int a;\n', 'b.c': 'int b;\n', 'old.c': '#warning old\n' }, UNCHECKED)
+  const at = (term: string, command: string) => `TERM=${term} script -qec '${command}' /dev/null`
+  const compile = (cc: string, source: string) => `hgbuild --quiet sh -c "${cc} -c ${source}"`
+  await folder.assertRepeated(at('xterm', compile('clang', 'old.c')), 1)
+  for (const cc of ['gcc', 'clang']) {
+    for (const source of ['a.c', 'b.c']) await folder.assertRepeated(at('xterm', compile(cc, source)), 1)
+    await folder.shell(at('dumb', compile(cc, 'a.c')))
+    await flushNodes(folder)
+    assert.equal(await folder.repeatedBy(at('dumb', compile(cc, 'b.c'))), 1, cc)
+  }
+  const shown = async (command: string) => (await folder.shell(at('dumb', command))).stdout
+  assert.equal(await shown(compile('clang', 'old.c')), await shown('clang -c old.c'))
+})
+
 test('records survive a new container, unless a file differs there', {
   skip: skip || namespacesMissing(),
 }, async (t) => {

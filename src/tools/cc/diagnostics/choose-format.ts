@@ -32,8 +32,7 @@ function formatOfGcc(
   messageLocale: MessageLocale,
 ): DiagnosticsFormat | undefined {
   if (messageLocale === 'other') return undefined
-  const term = env.get('TERM')
-  const coloured = stderrIsTerminal && term !== undefined && term !== 'dumb'
+  const coloured = stderrIsTerminal && (env.get('TERM') ?? 'dumb') !== 'dumb'
   if (coloured && majorVersion(toolchain) < FIRST_WITH_COLOURS) return undefined
   const colours = env.get('GCC_COLORS')
   const usesColours = coloured || args.some((option) => option.startsWith('-fdiagnostics-color'))

@@ -3,6 +3,7 @@ import { plainDiagnostics } from '../../../action/plain-diagnostics.ts'
 import type { DiagnosticsReader } from '../../../contract/action.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import { slotFor } from '../../../execution/calls/suspension.ts'
+import { Variables } from '../../../inputs/variables.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CcComponents } from '../components.ts'
 import { diagnosticsFormatFor, WITH_LINKS, withoutRecordedOptions } from '../diagnostics/choose-format.ts'
@@ -22,8 +23,9 @@ export function readerOf(
   const { stderrIsTerminal } = call.hello
   const { env } = call
   const messageLocale = components.diagnosticsProbe.messageLocale(toolchain, env)
-  const colours = components.diagnosticsProbe.colours(toolchain, env)
-  const format = diagnosticsFormatFor({ toolchain, args, env, stderrIsTerminal, colours }, messageLocale)
+  const terminal = Variables.forTerminal(env)
+  const colours = stderrIsTerminal && components.diagnosticsProbe.colours(toolchain, terminal)
+  const format = diagnosticsFormatFor({ toolchain, args, env: terminal, stderrIsTerminal, colours }, messageLocale)
   const { sure } = localeByName(env, toolchain)
   // A message catalogue could translate the comments that `-fverbose-asm` writes into the assembly.
   if (format === undefined || (!sure && args.includes('-fverbose-asm'))) return readerWithUnknownFormat(call)

@@ -11,6 +11,7 @@ import type { Planned, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import { writeFiles } from '../../../execution/planning/delivery.ts'
 import { unnoted, waitUnnoted } from '../../../inputs/dependencies.ts'
+import { Variables } from '../../../inputs/variables.ts'
 import { KEEPS_RIGHTS } from '../../../protocols/launcher-messages.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CompilerCall } from '../calls/invocation.ts'
@@ -257,7 +258,7 @@ const ESCAPE = 0x1b
 const COLOUR_TERMINAL = /^(?:xterm|screen|linux$)|-256color$/
 
 function withLinkerColours(reader: DiagnosticsReader, call: Call): DiagnosticsReader {
-  if (!COLOUR_TERMINAL.test(call.env.get('TERM') ?? '')) return readerWithUnknownFormat(call)
+  if (!COLOUR_TERMINAL.test(Variables.forTerminal(call.env).get('TERM') ?? '')) return readerWithUnknownFormat(call)
   const coloured = (format: DiagnosticsFormat | undefined) =>
     format && { ...format, args: [...format.args, '-Wl,--color-diagnostics=always'] }
   return { ...reader, format: coloured(reader.format), ownFormat: coloured(reader.ownFormat) }
