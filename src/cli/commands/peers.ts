@@ -50,9 +50,11 @@ export const peers: Command = {
       return `${peersTable(workers, terminal.columns, paint)}${distrustedLines(distrusted, paint)}${unreachedLines([...losses, ...notices], { alone: workers.length === 1 }, paint)}`
     }
     const clears = flags.watch === true && flags.json !== true && terminal.columns !== undefined
-    // A node that a build has started leaves unused compilers alone until someone lists them.
-    const wereListed = await ask('were-compilers-listed', isAnything).catch(() => undefined)
-    if (wereListed === false && flags.watch !== true) await identifyCompilers(ask)
+    if (flags.watch !== true) {
+      // A node that a build has started leaves unused compilers alone until someone lists them.
+      const wereListed = await ask('were-compilers-listed', isAnything).catch(() => undefined)
+      if (wereListed === false) await identifyCompilers(ask)
+    }
     do {
       const shown = await show()
       if (clears) terminal.raw?.(CLEAR)
