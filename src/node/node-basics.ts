@@ -9,7 +9,7 @@ import { PathTable } from '../inputs/path-table.ts'
 import { Reports } from '../repeats/reports.ts'
 import { Flushes } from './flushes.ts'
 import type { Settings } from './settings/settings-table.ts'
-import { Stops } from './stops.ts'
+import { ShutdownSteps } from './shutdown-steps.ts'
 import { FolderWatcher } from './watch-folder.ts'
 
 /** The dependencies that every component of a node receives. */
@@ -31,7 +31,7 @@ export interface NodeBasics extends Readonly<ReturnType<typeof fileAccess>> {
   /** The hits that launchers have served by themselves. */
   readonly reports: Reports
   /** Each component registers its shutdown step here. */
-  readonly stops: Stops
+  readonly stops: ShutdownSteps
   /** Each component that defers work registers a step here that finishes it. */
   readonly flushes: Flushes
 }
@@ -61,7 +61,7 @@ export function makeBasics(
     folderWatcher: new FolderWatcher({ clock: systemClock }),
     nodeState: new NodeState(),
     reports: new Reports({ stateDirectory }),
-    stops: new Stops(),
+    stops: new ShutdownSteps(),
     flushes: new Flushes(),
   }
 }

@@ -17,7 +17,7 @@ import { parseInvocation } from '../../src/tools/cc/calls/parse-invocation.ts'
 import { actionKey } from '../../src/tools/cc/keys/action-key.ts'
 import { inLayout, layoutOf } from '../../src/tools/cc/keys/layout.ts'
 import type { ProjectLocation } from '../../src/tools/cc/keys/project-location.ts'
-import { formAt, locationOf } from '../../src/tools/cc/keys/project-location.ts'
+import { locationOf, relocatedForm } from '../../src/tools/cc/keys/project-location.ts'
 import { actionOf, TreePacker, type TreePackerComponents } from '../../src/tools/cc/plans/tree-packer.ts'
 import { createTreeBuilder } from '../../src/tools/cc/trees/tree-builder.ts'
 import { SimRandom } from '../sim/random.ts'
@@ -280,9 +280,9 @@ async function scanned(folder: string, { tool, family }: Tool, { args }: Movable
 }
 
 function toStoredForm(location: ProjectLocation | undefined, result: CompileResult): CompileResult {
-  return formAt(location, []).toStored(result) ?? assert.fail('not stored')
+  return relocatedForm(location, []).toStored(result) ?? assert.fail('not stored')
 }
 
 function fromStoredForm(location: ProjectLocation | undefined, outputs: readonly string[], result: CompileResult) {
-  return formAt(location, outputs).fromStored(result)
+  return relocatedForm(location, outputs).fromStored(result)
 }

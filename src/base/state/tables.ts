@@ -59,7 +59,7 @@ export class Tables {
   /**
    * Runs `work` in a transaction, retrying once after damage. Returns whether it committed; `failed` gets the error.
    */
-  together(work: () => void, failed: (error: unknown) => void): boolean {
+  transaction(work: () => void, failed: (error: unknown) => void): boolean {
     for (let attempt = 1; ; attempt++) {
       try {
         this.#guard(() => this.#transact(work))

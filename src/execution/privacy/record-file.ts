@@ -118,7 +118,7 @@ export class RecordFile<Change> {
       const { kind } = this.#init
       const tables = this.#components.open(kind, this.#fail)
       this.#tables = tables
-      tables.together(() => {
+      tables.transaction(() => {
         for (const index of kind.indexes) tables.get(`CREATE INDEX IF NOT EXISTS ${index}`).run()
       }, this.#fail)
     }
@@ -128,7 +128,7 @@ export class RecordFile<Change> {
   #writeSome(tables: Tables): void {
     const changes = this.#unwritten.slice(0, WRITTEN_AT_ONCE)
     const prunes = changes.length >= this.#changesUntilPruning
-    tables.together(() => {
+    tables.transaction(() => {
       this.#init.apply(tables, changes)
       if (prunes) this.#init.prune(tables)
     }, this.#fail)

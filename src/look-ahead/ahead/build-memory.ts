@@ -67,7 +67,7 @@ export class BuildMemory {
 
   /** Loads what earlier runs of the node stored. */
   start(): void {
-    this.#together(() => {
+    this.#transaction(() => {
       this.#prune()
       const paths = new Map(
         this.#statements.all('SELECT id, path FROM files').map(({ id, path }) => [Number(id), String(path)]),
@@ -207,7 +207,7 @@ export class BuildMemory {
   #finishForgetting(): boolean {
     if (this.#toForget.size === 0) return true
     const folders = [...this.#toForget]
-    const isDone = this.#together(() => {
+    const isDone = this.#transaction(() => {
       const stored = this.#statements.all('SELECT id, path FROM files')
       const files = new Set(stored.flatMap(({ id, path }) => (isBelowAny(String(path), folders) ? Number(id) : [])))
       const involved = this.#statements
@@ -248,7 +248,7 @@ export class BuildMemory {
 
   #writeSome(): void {
     const compiles = this.#unwritten.splice(0, PAST_COMPILES_WRITTEN_AT_ONCE)
-    this.#together(() => {
+    this.#transaction(() => {
       for (const { compile, use } of compiles) this.#insert(compile, use)
       if (this.#unwritten.length === 0) this.#prune()
     })
@@ -342,8 +342,8 @@ export class BuildMemory {
   }
 
   /** Runs a transaction. A full disk costs only the compiles ahead, never a build. */
-  #together(work: () => void): boolean {
-    const isWritten = this.#statements.together(work, (error) =>
+  #transaction(work: () => void): boolean {
+    const isWritten = this.#statements.transaction(work, (error) =>
       this.#components.log.warn('the compiles of a build could not be remembered', { why: messageOf(error) }),
     )
     if (!isWritten) this.#files.clear() // Some of these ids may belong to rows that were rolled back.

@@ -350,7 +350,7 @@ export class History {
 
   /** Runs a transaction and returns whether it succeeded. A full disk loses history, but never fails a build. */
   #transaction(work: () => void): boolean {
-    return this.#tables.together(work, (error) =>
+    return this.#tables.transaction(work, (error) =>
       this.#components.log.warn('the build history could not be written', { why: messageOf(error) }),
     )
   }

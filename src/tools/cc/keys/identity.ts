@@ -12,16 +12,18 @@ import { failureLookup } from './cached-failures.ts'
 import type { Preprocess } from './file-macro-check.ts'
 import { layoutLookups } from './layout-lookups.ts'
 import type { DirectoryFacts } from './movable.ts'
-import { formAt, locationOf } from './project-location.ts'
+import { locationOf, relocatedForm } from './project-location.ts'
 import { isTemporary } from './temporary-directories.ts'
-import { formWithout } from './test-results.ts'
+import { formWithoutRandomNames } from './test-results.ts'
 
 /** The identity of an action that has one key. */
 export function identityOf(description: ActionDescription, sharesDebugInfo = false): CcIdentity {
   const { outputs = [], randomNames = [] } = description
   const location = locationOf(description)
   return {
-    ...(location ? formAt({ ...location, sharesDebugInfo }, outputs) : formWithout(randomNames, outputs)),
+    ...(location
+      ? relocatedForm({ ...location, sharesDebugInfo }, outputs)
+      : formWithoutRandomNames(randomNames, outputs)),
     key: actionKey(description),
     description,
     isKnownToWorkers: isKeyComputableByReplicas(description),

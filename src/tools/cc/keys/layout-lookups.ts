@@ -16,7 +16,7 @@ import { type FileMacroCheckInit, fileMacroCheck, type Preprocess } from './file
 import { inLayout, type Layout, layoutOf } from './layout.ts'
 import { type DirectoryFacts, mappedFolders } from './movable.ts'
 import { compilePaths, examineDirectories, isFileNaming, type SharingObstacle } from './movable-directories.ts'
-import { formAt, locationOf } from './project-location.ts'
+import { locationOf, relocatedForm } from './project-location.ts'
 import { isTemporary } from './temporary-directories.ts'
 
 const isKey = (value: unknown): value is ActionKey => isSha256(value)
@@ -84,7 +84,7 @@ export function layoutLookups(
         earlier: LayoutManifest,
         where?: Pick<Lookup, 'isLocal'>,
       ) {
-        const there = formAt(earlier.site, earlier.outputs)
+        const there = relocatedForm(earlier.site, earlier.outputs)
         let isWithheld = false
         const fromStored = (stored: CompileResult) => {
           found.add(earlier.key)

@@ -28,7 +28,7 @@ export function locationOf(
 }
 
 /** With a project root, stored names begin with the root that the result was made under, and it moves to the root that finds it. */
-export function formAt(location: ProjectLocation | undefined, outputs: readonly string[]): StoredForm {
+export function relocatedForm(location: ProjectLocation | undefined, outputs: readonly string[]): StoredForm {
   if (location === undefined) return plainForm(outputs)
   const { root, cwd } = location
   const relative = (name: string) =>

@@ -16,7 +16,7 @@ import { namesOutsideDebugInfo } from './moved-compile.ts'
  */
 
 /** Nothing is stored if other names might change more than their own occurrences. */
-export function formWithout(names: RandomNames, outputs: readonly string[]): StoredForm {
+export function formWithoutRandomNames(names: RandomNames, outputs: readonly string[]): StoredForm {
   if (names.length === 0) return plainForm(outputs)
   return {
     names: outputs.map((name) => movedText(name, names)),

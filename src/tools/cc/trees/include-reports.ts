@@ -69,7 +69,7 @@ export class StoredIncludeReports implements IncludeReports {
   set(command: string, { digest, includes }: IncludeReport): void {
     const fields = includes.flatMap(({ start, includer, name }) => [start, includer, name])
     const tables = this.#open()
-    tables.together(
+    tables.transaction(
       () => {
         tables
           .get('REPLACE INTO reports (command, digest, paths) VALUES (?, ?, ?)')

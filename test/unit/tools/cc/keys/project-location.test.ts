@@ -4,7 +4,7 @@ import type { CompileResult, StoredOutputs } from '../../../../../src/cache/comp
 import type { BlobDigest } from '../../../../../src/cache/digest.ts'
 import { isNamed } from '../../../../../src/cache/lookup.ts'
 import type { ProjectLocation } from '../../../../../src/tools/cc/keys/project-location.ts'
-import { formAt } from '../../../../../src/tools/cc/keys/project-location.ts'
+import { relocatedForm } from '../../../../../src/tools/cc/keys/project-location.ts'
 
 const ADA = { root: '/home/ada/p', cwd: '/home/ada/p/build' }
 const GRACE = { root: '/home/grace/code/p', cwd: '/home/grace/code/p/build' }
@@ -26,7 +26,7 @@ function textsOf(result: CompileResult | undefined) {
 test('a result is found from every directory, and records where it was made', () => {
   const kept = toStoredForm(ADA, resultOf({ 'a.o': 'object', '/home/ada/p/a.d': '' }))
   assert.deepEqual([...kept.outputs.keys()], ['/home/ada/p/./build/a.o', '/home/ada/p/./a.d'])
-  const names = formAt(GRACE, ['/home/grace/code/p/build/a.o', '../a.d']).names
+  const names = relocatedForm(GRACE, ['/home/grace/code/p/build/a.o', '../a.d']).names
   for (const [at, path] of [...kept.outputs.keys()].entries()) {
     assert.deepEqual(
       names.map((name) => isNamed(path, name)),
@@ -57,7 +57,7 @@ test('an object whose name does not matter is found by every name', () => {
     { ...GRACE, freeName: '../b.o' },
   ]
   const kept = toStoredForm(first, resultOf({ 'a.o': 'object' }))
-  const [wanted = ''] = formAt(second, ['../b.o']).names
+  const [wanted = ''] = relocatedForm(second, ['../b.o']).names
   assert.ok([...kept.outputs.keys()].every((path) => isNamed(path, wanted)))
   assert.deepEqual(textsOf(fromStoredForm(second, ['../b.o'], kept)), { '../b.o': 'object', stderr: '' })
 })
@@ -130,9 +130,9 @@ test('results for one folder alone stay as they are', () => {
 })
 
 function toStoredForm(location: ProjectLocation | undefined, result: CompileResult): CompileResult {
-  return formAt(location, []).toStored(result) ?? assert.fail('not stored')
+  return relocatedForm(location, []).toStored(result) ?? assert.fail('not stored')
 }
 
 function fromStoredForm(location: ProjectLocation | undefined, outputs: readonly string[], result: CompileResult) {
-  return formAt(location, outputs).fromStored(result)
+  return relocatedForm(location, outputs).fromStored(result)
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { bytesOf } from '../../../../../src/base/data/content.ts'
 import { isDamaged } from '../../../../../src/toolchain/formats/outputs.ts'
 import { randomNamesOf } from '../../../../../src/tools/cc/calls/random-names.ts'
-import { formWithout } from '../../../../../src/tools/cc/keys/test-results.ts'
+import { formWithoutRandomNames } from '../../../../../src/tools/cc/keys/test-results.ts'
 
 const namesIn = (folder: string) => randomNamesOf({ cwd: '/', args: [`/b/meson-private/${folder}/testfile.c`] })
 const [FIRST, SECOND] = [namesIn('tmpaaaaaaaa'), namesIn('tmpbbbbbbbb')]
@@ -14,16 +14,19 @@ const printing = (text: string) => ({
 })
 
 test('a stored text gets the names of the call that finds it', () => {
-  const stored = formWithout(FIRST, []).toStored(printing('# 1 "tmpaaaaaaaa/testfile.c"\n'))
-  assert.deepEqual(stored && formWithout(SECOND, []).fromStored(stored), printing('# 1 "tmpbbbbbbbb/testfile.c"\n'))
+  const stored = formWithoutRandomNames(FIRST, []).toStored(printing('# 1 "tmpaaaaaaaa/testfile.c"\n'))
+  assert.deepEqual(
+    stored && formWithoutRandomNames(SECOND, []).fromStored(stored),
+    printing('# 1 "tmpbbbbbbbb/testfile.c"\n'),
+  )
 })
 
 test('an empty text is not stored as a damaged output', () => {
-  const stored = formWithout(FIRST, []).toStored(printing(''))
+  const stored = formWithoutRandomNames(FIRST, []).toStored(printing(''))
   assert.equal(isDamaged(bytesOf(stored?.outputs.get('-')) ?? Buffer.from('')), false)
-  assert.deepEqual(stored && formWithout(SECOND, []).fromStored(stored), printing(''))
+  assert.deepEqual(stored && formWithoutRandomNames(SECOND, []).fromStored(stored), printing(''))
 })
 
 test('a text that looks like a placeholder is not stored', () => {
-  assert.equal(formWithout(FIRST, []).toStored(printing(`${FIRST[0]?.[1]}\n`)), undefined)
+  assert.equal(formWithoutRandomNames(FIRST, []).toStored(printing(`${FIRST[0]?.[1]}\n`)), undefined)
 })

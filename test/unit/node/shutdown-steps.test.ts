@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Stops } from '../../../src/node/stops.ts'
+import { ShutdownSteps } from '../../../src/node/shutdown-steps.ts'
 
 test('what was started last ends first, each after the one before', async () => {
   const ended: string[] = []
-  const stops = new Stops()
+  const stops = new ShutdownSteps()
   stops.add(() => ended.push('cache'))
   stops.add(async () => {
     await Promise.resolve()
@@ -16,7 +16,7 @@ test('what was started last ends first, each after the one before', async () => 
 
 test('a failing step does not prevent the others, and is reported', async () => {
   const ended: string[] = []
-  const stops = new Stops()
+  const stops = new ShutdownSteps()
   stops.add(() => ended.push('cache'))
   stops.add(() => {
     throw new Error('the mesh would not end')

@@ -1,5 +1,5 @@
 /** Runs shutdown steps in reverse order, when a node stops or fails to start. */
-export class Stops {
+export class ShutdownSteps {
   readonly #steps: (() => unknown)[] = []
   #stopping: Promise<void> | undefined
 
