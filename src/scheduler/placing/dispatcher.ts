@@ -1,3 +1,4 @@
+import { COUNTED_CAUSES } from '../../action/local-reason.ts'
 import type { Random } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
@@ -87,6 +88,9 @@ const BATCH_PER_PEER_MS = 0.1
 const ASKED_GUESS_MAX_MS = 1_000
 /** Longer than any job waits, so that one kind never overtakes another. */
 const RANKS_PER_KIND = 1e10
+
+const ALL_SILENT: LocalPlacement = { to: 'local', reason: 'no-peers', cause: COUNTED_CAUSES['peers-silent'].cause }
+
 const NOBODY: ReadonlySet<PeerId> = new Set()
 
 /** The one queue of a client. Every job waits here until a peer or a local core can start it. */
@@ -304,7 +308,18 @@ export class Dispatcher {
     }
     // A job for certain peers has nowhere else to go, so it waits until a silent one answers again or is gone.
     const mayReturn = (peer: KnownPeer) => only?.has(peer.id) && !tried.has(peer.id) && !isSchedulable(peer)
-    return remoteOnly && this.#components.peers.alive().some(mayReturn) ? { to: 'wait' } : placement
+    if (remoteOnly && this.#components.peers.alive().some(mayReturn)) return { to: 'wait' }
+    return this.#isDueToSilence(job, placement) ? ALL_SILENT : placement
+  }
+
+  /** Whether the peer or compiler that a job lacks is in the mesh, but has not answered lately. */
+  #isDueToSilence(job: TriedJob, { reason }: LocalPlacement): boolean {
+    if (reason !== 'no-peers' && reason !== 'no-toolchain') return false
+    const silent = this.#components.peers
+      .alive()
+      .filter((peer) => peer.connected && !isSchedulable(peer))
+      .map((peer) => this.#loads.of(peer))
+    return allowedPeers(job, silent).some((peer) => reason === 'no-peers' || canRun(peer, job))
   }
 
   #lease(id: PeerId, job: DispatchJob, peers: readonly PlacementPeer[]): Lease | undefined {

@@ -35,8 +35,6 @@ export interface PlacementPeer extends PeerToolchains {
   /** The memory that will be left when our jobs there have reached their peak. */
   readonly roomBytes: number
   readonly latencyMs: number | undefined
-  /** Milliseconds since its last announcement. */
-  readonly silentMs: number
   /** Recent failures, decaying towards 0. */
   readonly failures: number
 }
@@ -152,7 +150,6 @@ export class PeerLoads {
       waitingGuesses: waiting.filter(({ isLent }) => isLent).length,
       relativeSpeed,
       roomBytes,
-      silentMs,
       failures,
       running: Math.max(0, foreign) + inFlight - queued,
       lent: Math.max(0, lent),

@@ -1,5 +1,5 @@
-import { COUNTED_CAUSES, LOCAL_CAUSES } from '../../action/local-reason.ts'
-import { PEER_QUIET_MS, QUEUED_MAX, QUEUED_PER_CLIENT_MAX } from '../../base/limits/limits.ts'
+import { LOCAL_CAUSES } from '../../action/local-reason.ts'
+import { QUEUED_MAX, QUEUED_PER_CLIENT_MAX } from '../../base/limits/limits.ts'
 import { type Random, sample } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
@@ -79,8 +79,6 @@ export const FAR_SLOWER = 2
 /** A job may be sent to a full peer that will have room this soon, so that it starts while the last result is on its way. */
 const SOON_MS = 700
 
-const ALL_SILENT: LocalPlacement = { to: 'local', reason: 'no-peers', cause: COUNTED_CAUSES['peers-silent'].cause }
-
 /**
  * Places a job where it should end soonest. A job that waits for a full machine ends only after the work that can be
  * done in its place, so a slow machine gets whatever it finishes by then. Until a machine has room, the job waits at the
@@ -154,7 +152,6 @@ export function usablePeers(
     paysOff(compatible, costMs, { peer: speed, local: local.relativeSpeed })
   const isReliable = ({ failures }: PlacementPeer) => failures < FAILURES_AVOIDED
   const conditions: readonly (readonly [(peer: PlacementPeer) => boolean, Placement])[] = [
-    [(peer) => peer.silentMs < PEER_QUIET_MS, tried.size > 0 ? lost('peers-lost') : ALL_SILENT],
     [(peer) => canRun(peer, job), lost('no-toolchain')],
     [(peer) => !job.refusedBy?.has(peer.id), { to: 'local', reason: 'declined-before' }],
     [(peer) => !tried.has(peer.id) && (kind === 'call' || isReliable(peer)), lost('peers-lost')],

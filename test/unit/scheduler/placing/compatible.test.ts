@@ -20,7 +20,6 @@ const IDLE = {
   inFlight: 0,
   waitingGuesses: 0,
   remainingMs: 0,
-  silentMs: 0,
   failures: 0,
 }
 

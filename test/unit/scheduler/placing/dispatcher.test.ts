@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type Slot, Slots } from '../../../../src/base/async/slots.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
-import type { KnownPeer, PeerTableListener } from '../../../../src/scheduler/peers/peer-table.ts'
+import { isSchedulable, type KnownPeer, type PeerTableListener } from '../../../../src/scheduler/peers/peer-table.ts'
 import { type Assignment, Dispatcher } from '../../../../src/scheduler/placing/dispatcher.ts'
 import { RelativeSpeeds } from '../../../../src/scheduler/placing/relative-speeds.ts'
 import type { ToolchainId } from '../../../../src/toolchain/toolchain.ts'
@@ -41,7 +41,7 @@ async function client(peers: KnownPeer[], { free = 0 } = {}) {
     return () => listeners.delete(listener)
   }
   const relativeSpeeds = new RelativeSpeeds({ clock })
-  const table = { alive: () => peers, schedulable: () => peers, subscribe }
+  const table = { alive: () => peers, schedulable: () => peers.filter(isSchedulable), subscribe }
   const dispatcher = new Dispatcher({
     clock,
     random: new SimRandom(1),
@@ -464,6 +464,21 @@ test("jobs that were sent since a peer's announcement count beside those of othe
   for (let job = 0; job < 16; job++) askFor('long', 60_000)
   await settle()
   assert.equal(placed.length, 4, 'two slots, and two places in its queue')
+})
+
+test('a silent peer gets nothing, but neither it nor its compiler is called absent', async () => {
+  const silent = peer(A, { silentMs: 4_000 })
+  const withoutCompiler = { ...peer(B), announcement: { ...peer(B).announcement, toolchains: [] } }
+  const slow = { reason: 'no-peers', cause: 'the other machines were slow to answer' }
+  for (const [peers, job, expected] of [
+    [[silent], JOB, slow],
+    [[silent, withoutCompiler], JOB, slow],
+    [[silent, withoutCompiler], { ...JOB, toolchain: 'other' as ToolchainId }, { reason: 'no-toolchain' }],
+    [[{ ...silent, connected: false }], JOB, { reason: 'no-peers' }],
+  ] as const) {
+    const { dispatcher } = await client([...peers])
+    assert.deepEqual(dispatcher.look(job), { to: 'local', ...expected })
+  }
 })
 
 test('a job for one peer waits while that peer is silent, until it answers again or is gone', async () => {

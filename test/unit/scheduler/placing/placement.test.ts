@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LOCAL_CAUSES } from '../../../../src/action/local-reason.ts'
 import { sha256 } from '../../../../src/base/data/digest.ts'
-import { PEER_QUIET_MS } from '../../../../src/base/limits/limits.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { capacity, type PlacementPeer } from '../../../../src/scheduler/placing/peer-loads.ts'
 import { type PlacementJob, place } from '../../../../src/scheduler/placing/placement.ts'
@@ -33,7 +32,6 @@ function peer(id: string, facts: Partial<Omit<PlacementPeer, 'id'>> = {}): Place
     relativeSpeed: 1,
     roomBytes: 1_000,
     latencyMs: 1,
-    silentMs: 0,
     failures: 0,
     ...facts,
   }
@@ -90,13 +88,6 @@ const STORIES: readonly Story[] = [
     [peer('a', { slots: 0 })],
     BUSY_HERE,
     WAIT,
-  ],
-  [
-    'a peer that fell silent gets nothing, but is not called absent',
-    JOB,
-    [peer('a', { silentMs: PEER_QUIET_MS })],
-    BUSY_HERE,
-    { to: 'local', reason: 'no-peers', cause: 'the other machines were slow to answer' },
   ],
   [
     'a compiler that no peer has runs here',
@@ -344,13 +335,7 @@ const IDLE: readonly (readonly [
     here('peers-lost'),
   ],
   ['none, when all are needed', tried('a'), [peer('a'), full('b', 10)], BUSY_HERE, WAIT],
-  [
-    'none at a peer that fell silent or failed',
-    tried(),
-    [peer('a', { silentMs: PEER_QUIET_MS }), peer('b', { failures: 1 })],
-    BUSY_HERE,
-    here('peers-lost'),
-  ],
+  ['none at a peer that failed', tried(), [peer('b', { failures: 1 })], BUSY_HERE, here('peers-lost')],
 ]
 for (const [name, job, peers, local, expected] of IDLE) {
   test(`an idle place for a job that runs elsewhere: ${name}`, () =>
