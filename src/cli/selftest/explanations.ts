@@ -135,7 +135,7 @@ export function notCached({ name, os }: WorkerStatus, job: Pick<JobStatus, 'way'
     return {
       reason: `${reason}: the node on this machine cannot list the headers that it reads, so it does not use the cache`,
       remedy:
-        'unset variables that add header directories, such as CPATH or INCLUDE; if none is set, please report it with `hg doctor --report`',
+        'unset variables that add header directories, such as CPATH; if none is set, please report it with `hg doctor --report`',
     }
   }
   if (job?.way === 'text') {

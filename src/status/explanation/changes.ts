@@ -190,6 +190,9 @@ function keptLocal(facts: Facts): readonly Change[] {
     })
 }
 
+/** Compiles that wait or are in transit count too, so the machines themselves may have been less busy. */
+const ENOUGH_WORK = 'the build had enough compiles for all usable slots'
+
 function unusedMachines(facts: Facts): readonly Change[] {
   return [...OBSTACLES].flatMap(([code, { what, remedy }]) => {
     const unused = facts.machines.filter(({ obstacle }) => obstacle === code)
@@ -199,7 +202,7 @@ function unusedMachines(facts: Facts): readonly Change[] {
       facts,
       sumOf(unused, ({ freeSlots }) => freeSlots),
     )
-    return { code: 'unused-machines', gainMs, why: `all usable slots were busy, while ${who} ${what}`, remedy }
+    return { code: 'unused-machines', gainMs, why: `${ENOUGH_WORK}, while ${who} ${what}`, remedy }
   })
 }
 
@@ -207,7 +210,7 @@ function moreMachines(facts: Facts): readonly Change[] {
   if (facts.build.peers === undefined) return []
   const jobs = isMostlyEarly(facts.timeline) ? '' : ', and raise `-j` to match'
   const remedy = `Run \`hg node start\` on more machines${jobs}. The estimate is for twice as many slots.`
-  return [{ code: 'more-machines', gainMs: gainOfSlots(facts, facts.slots), why: 'all usable slots were busy', remedy }]
+  return [{ code: 'more-machines', gainMs: gainOfSlots(facts, facts.slots), why: ENOUGH_WORK, remedy }]
 }
 
 /** Reasons to stay local that another machine would remove. */
