@@ -17,7 +17,7 @@ const HEAD = `# Benchmarks
 
 \`npm run bench -- SUITE\` measures a suite on simulated machines, and writes this page. [The method](development/benchmarks.md) describes the machines and the other tools, and [Where the time goes](development/performance.md) explains the results. Each suite's name links to its raw data. A table names the first release that contains the measured commit.
 
-Tools take turns unless a suite says otherwise, and times are medians. **The bold figure is hybridgrid's time divided by the other tool's: below 1, hybridgrid wins.** It is the median of the rounds' ratios, followed by their range, so it can differ from the ratio of the two median times. Trust ratios more than times, and expect them to move by a tenth between runs.`
+Tools take turns unless a suite says otherwise, and times are medians. **The bold figure is hybridgrid's time divided by the other tool's: below 1, hybridgrid wins.** It is the median of the rounds' ratios, followed by their range, so it can differ from the ratio of the two median times. For calls per second, higher is better. Trust ratios more than times, and expect them to move by a tenth between runs.`
 
 /** Writes the whole document from the suites' results. */
 export function benchDocument(

@@ -36,7 +36,7 @@ function deskSuite(
   return {
     name,
     title: `The simulated desk: ${title}`,
-    question: `${title} with its default flags on the [simulated desk](development/benchmarks.md#the-simulated-desk): \`make -j${JOBS}\`, or \`-j${DISTCC_JOBS}\` for distcc. The first column is \`hgbuild --compatible\`.`,
+    question: `${title} with its default flags on the [simulated desk](development/benchmarks.md#the-simulated-desk): \`make -j${JOBS}\`. The first column is \`hgbuild --compatible\`.`,
     quick: { title: 'A tiny project on the simulated desk', question: 'Thirteen small files, linked with LTO.' },
     rounds: { full: 3 },
     project,
