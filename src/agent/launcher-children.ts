@@ -28,14 +28,23 @@ export class LauncherChildren {
     })
   }
 
-  run({ argv, env = [], stdout, stderr, maxBytes, signal, onOutput }: ChildRequest): Promise<ChildResult | undefined> {
+  run({
+    argv,
+    executable,
+    env = [],
+    stdout,
+    stderr,
+    maxBytes,
+    signal,
+    onOutput,
+  }: ChildRequest): Promise<ChildResult | undefined> {
     signal?.throwIfAborted()
     let kill = () => {}
     const ended = this.answered(
       maxBytes,
       (run) => {
         kill = () => this.#send({ type: 'kill', run })
-        return { type: 'run', run, stdout, stderr, argv, env }
+        return { type: 'run', run, stdout, stderr, argv, env, ...(executable && { executable }) }
       },
       onOutput,
     )

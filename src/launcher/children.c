@@ -108,7 +108,8 @@ static int spawn(struct child *child, const struct run *run, posix_spawn_file_ac
   posix_spawnattr_setsigmask(&attributes, &mask);
   posix_spawnattr_setflags(&attributes, flags);
   char **environment = changed_environment(run->env);
-  int error = posix_spawnp(&child->pid, run->argv[0], actions, &attributes, run->argv, environment);
+  const char *executable = run->executable != NULL ? run->executable : run->argv[0];
+  int error = posix_spawnp(&child->pid, executable, actions, &attributes, run->argv, environment);
   free(environment);
   posix_spawnattr_destroy(&attributes);
   return error;

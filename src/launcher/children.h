@@ -18,6 +18,8 @@ struct run {
   char **argv;
   /* NAME=value sets, NAME unsets. */
   char **env;
+  /* The file to run in place of argv[0], or NULL. Only the spawner sets it. */
+  char *executable;
 };
 
 /* Starts a child. Returns 0 or an errno. */

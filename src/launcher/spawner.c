@@ -31,10 +31,12 @@ static bool handle_run(struct fields *fields) {
   char **args = take_list(fields);
   run.argv = args + 1;
   run.env = take_list(fields);
+  if (fields->at < fields->end) run.executable = take_string(fields);
   bool is_valid = well_formed(fields) && args[0] != NULL && args[1] != NULL;
   bool started = is_valid && chdir(args[0]) == 0 && start_child(&run) == 0 && chdir("/") == 0;
   free_list(args);
   free_list(run.env);
+  free(run.executable);
   return started;
 }
 

@@ -159,14 +159,18 @@ export const TO_LAUNCHER = {
   /** Starts a child. The launcher replies with `output` messages and one `exited`. */
   run: [
     0x41,
-    struct({
-      run: U32,
-      stdout: STREAM_USE,
-      stderr: STREAM_USE,
-      argv: LIST,
-      /** `NAME=value` sets, `NAME` alone unsets. */
-      env: LIST,
-    }),
+    joined(
+      struct({
+        run: U32,
+        stdout: STREAM_USE,
+        stderr: STREAM_USE,
+        argv: LIST,
+        /** `NAME=value` sets, `NAME` alone unsets. */
+        env: LIST,
+      }),
+      // The file to run in place of argv[0]. Only a spawner accepts it.
+      lastString('executable'),
+    ),
   ],
   /** Replaces the launcher with this program, which inherits the socket so that the agent sees it exit. */
   exec: [0x42, struct({ argv: LIST })],

@@ -23,6 +23,12 @@ test('one launcher runs program after program, each in its own directory and env
   assert.deepEqual(first?.stderr, second?.stderr)
 })
 
+test('a program keeps its name when it is run by its resolved path', async () => {
+  const init = { cwd: '/', env: [], maxBytes: 1e6, executable: '/bin/sh' }
+  const child = await spawners.run(['/removed/sh', '-c', 'echo $0'], init, new AbortController().signal)
+  assert.equal(`${child?.stdout}`, '/removed/sh\n')
+})
+
 test('output that ends with a full buffer arrives whole, up to the limit', async () => {
   for (const bytes of [4096, 100 * 4096])
     assert.equal((await shell(`head -c ${bytes} /dev/zero`))?.stdout.length, bytes)

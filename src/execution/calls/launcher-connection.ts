@@ -26,6 +26,8 @@ interface NamedRecord {
 
 export interface ChildRequest {
   readonly argv: readonly string[]
+  /** The file to run in place of `argv[0]`. Only a spawner accepts it. */
+  readonly executable?: string
   /** `NAME=value` sets, `NAME` alone unsets. */
   readonly env?: readonly string[]
   readonly stdout: StreamUse

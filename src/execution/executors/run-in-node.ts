@@ -12,6 +12,8 @@ export interface RunInNodeInit {
   readonly env: readonly string[]
   /** The most bytes of each output stream. */
   readonly maxBytes: number
+  /** The file that `argv[0]` resolves to. `Spawners` run it even if a symlink on the way changes meanwhile. */
+  readonly executable?: string
   /** Only `Spawners` support it. */
   readonly onOutput?: NonNullable<ChildRequest['onOutput']>
 }

@@ -3,6 +3,8 @@ import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
 import { noting } from '../../../inputs/dependencies.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { readingOptions } from '../calls/reading-options.ts'
 import type { CcComponents } from '../components.ts'
@@ -10,22 +12,33 @@ import type { CcComponents } from '../components.ts'
 /** Preprocessing takes seconds at most. This ends a run that waits for a pipe. */
 const QUERY_MAX_MS = 120_000
 
+export interface QueriedCompile {
+  readonly call: Call
+  readonly invocation: CompileInvocation
+  readonly toolchain: Toolchain
+}
+
 /**
  * Runs a call's preprocessor with `mode`, to learn what the compile reads. It is the node's own child, so it can outlive
  * the launcher, and cannot consume the user's stdin. Undefined if it did not run to its end. Never rejects.
  */
 export async function queryPreprocessor(
-  { clock, lightSlots, runInNode }: Pick<CcComponents, 'clock' | 'lightSlots' | 'runInNode'>,
-  { hello, launcher }: Call,
-  invocation: CompileInvocation,
+  { clock, lightSlots, runInNode, toolchains }: CcComponents,
+  { call: { hello, launcher }, invocation, toolchain }: QueriedCompile,
   mode: readonly string[],
   signal: AbortSignal,
 ): Promise<ChildResult | undefined> {
   noting()?.addObstacle('each plan has to run the preprocessor')
   if (launcher?.isRecording) return undefined
-  const { calledAs = hello.compiler, cwd, env } = hello
+  const { compiler, calledAs = compiler, cwd, env } = hello
   const argv = [calledAs, ...readingOptions(invocation), ...mode, '-x', invocation.language, invocation.source]
-  const run = (until: AbortSignal) => runInNode(argv, { cwd, env, maxBytes: INPUT_MAX_BYTES }, until)
+  const init = { cwd, env, maxBytes: INPUT_MAX_BYTES }
+  const run = async (until: AbortSignal) => {
+    // The build may have gone on, and put another program in the compiler's place.
+    const isResolved = isNameOf(compiler, toolchain.driver)
+    if ((await toolchains.byDriver(compiler))?.id !== toolchain.id) return undefined
+    return runInNode(argv, isResolved ? { ...init, executable: toolchain.driver } : init, until)
+  }
   return lightSlots
     .acquire(signal)
     .then((slot) => withDeadline(clock, QUERY_MAX_MS, signal, run).finally(slot.release))

@@ -23,7 +23,7 @@ import { fileAt, fileWithOptionPragma, missesOptionPragmas } from '../preprocess
 import { sdkFolder } from '../preprocessed/sdk.ts'
 import { environmentFacts } from '../toolchain/environment-effects.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
-import { queryPreprocessor } from './input-queries.ts'
+import { type QueriedCompile, queryPreprocessor } from './input-queries.ts'
 import { asClangLists } from './reported-inputs.ts'
 import type { TreeJob } from './tree-packer.ts'
 
@@ -51,7 +51,7 @@ export async function preprocessedKey(
   if (isPreprocessed(language) || language === 'assembler') return { reason: 'inputs-unknown' }
   const unseen = unseenPrecompiled(invocation).find((name) => components.table.exists(inFolder(cwd, name)))
   if (unseen !== undefined) return { reason: 'precompiled-header', cause: unseen }
-  const run = await preprocess(components, call, invocation, signal)
+  const run = await preprocess(components, { call, invocation, toolchain }, signal)
   if ('reason' in run) return run
   const text = asBuffer(run.text).toString('latin1')
   const importAt = LANGUAGES[language].cxx ? text.search(USES_MODULES) : -1
@@ -104,17 +104,16 @@ interface PreprocessorOutput {
 
 async function preprocess(
   components: CcComponents,
-  call: Call,
-  invocation: CompileInvocation,
+  compile: QueriedCompile,
   signal: AbortSignal,
 ): Promise<PreprocessorOutput | Uncached> {
   const { random, temporaryFolder, files } = components
   const name = `hg-${random.hex(8)}.d`
   const list = join(temporaryFolder, name)
-  const { namesUsedHeader } = FAMILIES[invocation.family].precompiled
+  const { namesUsedHeader } = FAMILIES[compile.invocation.family].precompiled
   // `-dD` keeps the definitions of macros, which debug information and warnings may depend on.
   const mode = ['-E', '-dD', '-v', ...namesUsedHeader, '-MD', '-MF', list, '-MT', 'inputs']
-  const child = await queryPreprocessor(components, call, invocation, mode, signal)
+  const child = await queryPreprocessor(components, compile, mode, signal)
   const rule = child?.exitCode === 0 ? files.read(list, INPUT_MAX_BYTES) : undefined
   unlink(list, () => undefined) // A run that failed may not have written it.
   if (child?.overflowed) return { reason: 'input-too-large' }

@@ -5,11 +5,10 @@ import type { SyncFiles } from '../../../base/files/sync-files.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import { type InputPath, pathsIn } from '../../../cache/inputs/input-paths.ts'
-import type { Call } from '../../../execution/calls/call.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isPreprocessed } from '../calls/source-language.ts'
 import type { CcComponents } from '../components.ts'
-import { queryPreprocessor } from './input-queries.ts'
+import { type QueriedCompile, queryPreprocessor } from './input-queries.ts'
 
 /** The files that a call's own result says the compiler has read: in its dependency file, or its list of dependencies. */
 export function reportedIn(
@@ -28,13 +27,9 @@ export function needsListing({ language, modules, dependency }: CompileInvocatio
 }
 
 /** Asks the compiler for the files that a compile reads. Empty if it does not say. Never rejects. */
-export async function listInputs(
-  components: CcComponents,
-  call: Call,
-  invocation: CompileInvocation,
-): Promise<readonly string[]> {
+export async function listInputs(components: CcComponents, compile: QueriedCompile): Promise<readonly string[]> {
   const { stopping } = components.scannerChecks
-  const child = await queryPreprocessor(components, call, invocation, ['-M', '-MT', 'inputs'], stopping)
+  const child = await queryPreprocessor(components, compile, ['-M', '-MT', 'inputs'], stopping)
   return filesOfRule(child?.exitCode === 0 ? child.stdout : undefined)
 }
 

@@ -8,10 +8,8 @@ import { type InputPath, type InputPaths, joinPaths, NO_PATHS, pathsIn } from '.
 import { NOT_SHARED } from '../../../cache/sharing.ts'
 import { UNPROVEN, type Uncached, uncachedFor } from '../../../cache/uncached.ts'
 import type { Produced } from '../../../contract/action.ts'
-import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
-import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { hasOtherView } from '../../../execution/calls/call.ts'
 import { splitConfigFiles } from '../calls/config-file-options.ts'
-import type { CompileInvocation } from '../calls/invocation.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import { hasRandomName } from '../calls/random-names.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
@@ -19,7 +17,7 @@ import type { CcComponents } from '../components.ts'
 import { importsModules } from '../includes/module-inputs.ts'
 import { actionKey } from '../keys/action-key.ts'
 import { concreteArgs, runsOtherPrograms } from './concrete-call.ts'
-import { queryPreprocessor } from './input-queries.ts'
+import { type QueriedCompile, queryPreprocessor } from './input-queries.ts'
 import type { PreprocessedKey } from './preprocessed-key.ts'
 import {
   filesOfRule,
@@ -32,10 +30,7 @@ import {
 import { optionSetOf } from './scanner-checks.ts'
 import type { PackedTree } from './tree-packer.ts'
 
-export interface CheckedCall {
-  readonly call: Call
-  readonly invocation: CompileInvocation
-  readonly toolchain: Toolchain
+export interface CheckedCall extends QueriedCompile {
   /** `compile`: without the link, which stays local. `whole`: all that the call does. */
   readonly extent: 'compile' | 'whole'
 }
@@ -87,16 +82,15 @@ export class ResultCheck {
     const isCompile = this.#init.extent === 'compile' || invocation.mode === 'precompile'
     const mayAsk = isCompile && needsListing(invocation) && !hasOtherView(this.#components, call)
     const isDue = mayAsk && this.#components.scannerChecks.isDue(this.#optionSet())
-    this.#listed = isDue ? listInputs(this.#components, call, invocation) : Promise.resolve([])
+    this.#listed = isDue ? listInputs(this.#components, this.#init) : Promise.resolve([])
   }
 
   /** The preprocessed text, if it was made from the files that the key describes. Never rejects. */
   async preprocessed(): Promise<string | undefined> {
-    const { call, invocation } = this.#init
-    if (hasOtherView(this.#components, call)) return undefined
+    if (hasOtherView(this.#components, this.#init.call)) return undefined
     this.watchInputs()
     const { stopping } = this.#components.scannerChecks
-    const child = await queryPreprocessor(this.#components, call, invocation, ['-E', '-w'], stopping)
+    const child = await queryPreprocessor(this.#components, this.#init, ['-E', '-w'], stopping)
     if (child?.exitCode !== 0 || child.overflowed || (await this.#change(undefined)) !== undefined) return undefined
     return asBuffer(child.stdout).toString('latin1')
   }
