@@ -79,14 +79,15 @@ export class PathTable extends Reads {
     this.#facts.clear()
   }
 
-  /** Returns the entry for `path` as it is now, for one `stat`. */
+  /** Returns the entry for `path` as it is now. An unchanged file costs one `stat`. */
   file(path: string): FileEntry {
     const entry = this.entry(path) as Entry
     const { version } = entry
     entry.listedAt = -1
-    // An entry is noted with its directory, which must not pass for missing.
-    if (typeof entry.folder.state !== 'object') this.#folders.refresh(entry.folder, this.passes.begin())
     this.#examine(entry)
+    // An entry is noted with its directory, which may have been created, removed or replaced.
+    if (typeof entry.folder.state !== 'object' || entry.state === 'absent' || entry.version !== version)
+      this.#folders.refresh(entry.folder, this.passes.begin())
     // The directory has changed since it was listed, so no `AbsentNames` may rely on that any longer.
     if (entry.state !== 'absent' && entry.version !== version && entry.folder.names?.lacks(entry.name))
       entry.folder.changes += 1

@@ -67,10 +67,11 @@ export class TestedNode {
     return { outcome, by: after.repeated === before.repeated ? 'node' : 'launcher' }
   }
 
-  /** Its last job and the end of its log, which say why a call was no hit or has no record. */
+  /** Its last job, the checks that records have failed, and the end of its log. */
   async explain(): Promise<string> {
     const jobs = await askNode(this.home, 'jobs', isJobList)
     const log = await mustRun([join(BIN, 'hg'), 'node', 'logs'], { env: this.#env })
-    return `${JSON.stringify(jobs.at(-1))}\n${log.slice(-1_500)}`
+    const { notRepeated } = await askNode(this.home, 'stats', isStats)
+    return `${JSON.stringify({ job: jobs.at(-1), notRepeated })}\n${log.slice(-1_500)}`
   }
 }

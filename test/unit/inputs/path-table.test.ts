@@ -23,6 +23,16 @@ describe('a file', () => {
     assert.equal(memory.calls.stat, 7)
   })
 
+  test('is not noted with a directory that has been removed', () => {
+    for (const path of ['/lib/a.o', '/lib/missing.o']) {
+      const { view, memory } = viewOf({ '/lib/a.o': '' })
+      assert.equal(typeof view.file(path).folder.state, 'object')
+      memory.remove('/lib/a.o')
+      memory.remove('/lib')
+      assert.equal(view.file(path).folder.state, 'absent')
+    }
+  })
+
   test('is reread until it has settled', () => {
     const { view, memory } = viewOf({ '/a.h': 'one' })
     const digest = view.content(view.lookup('/a.h', 1))?.digest
