@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
+import { isMeshActivity } from '../../../src/status/activity.ts'
 import { isStats } from '../../../src/status/job-listing.ts'
 import { describeResult, mustRun, startCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
@@ -13,7 +14,7 @@ import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from '../loop
 const HGBUILD = join(import.meta.dirname, '../../../bin/hgbuild')
 const STEMS = [...'abcde']
 const CC = 'gcc -g -O2 -Wall -c'
-/** Holds the build until the test has seen its guesses start. */
+/** Holds the build until the test has seen its guesses end. A guess whose source is edited earlier may be made again. */
 const PAUSE = 'until [ -e go ]; do sleep 0.05; done'
 const WAIT_MAX_MS = 60_000
 
@@ -29,6 +30,8 @@ suite('with --all-cores, a machine without peers or a key', { skip: programsMiss
     rmSync(root, { recursive: true, force: true })
   })
   const started = async () => (await askNode(node, 'stats', isStats)).lookAhead?.['started'] ?? 0
+  const isIdle = async () =>
+    (await askNode(node, 'activity', isMeshActivity, { since: Date.now() }))[0]?.running.length === 0
 
   /** Runs a script that pauses for this many guesses. Its objects and warnings must be the plain ones. Returns the summary. */
   async function build(script: string, guesses: number): Promise<string> {
@@ -43,8 +46,8 @@ suite('with --all-cores, a machine without peers or a key', { skip: programsMiss
     writeFileSync(join(cwd, 'goals.mk'), `pause: ; ${PAUSE}\nobjects: $(STEPS)\n`)
     const [options, earlier] = [{ cwd, env: node.env }, await started()]
     const running = startCommand([HGBUILD, '--all-cores', 'sh', '-ec', `exec 2>&1; ${script}`], options)
-    const hasGuessed = async () => (await started()) >= earlier + guesses
-    await eventually('the guesses start', WAIT_MAX_MS, hasGuessed).finally(() => writeFileSync(join(cwd, 'go'), ''))
+    const hasGuessed = async () => (await started()) >= earlier + guesses && (await isIdle())
+    await eventually('the guesses end', WAIT_MAX_MS, hasGuessed).finally(() => writeFileSync(join(cwd, 'go'), ''))
     const result = await running.ended
     assert.equal(result.exitCode, 0, describeResult(result))
     const made = objects()
