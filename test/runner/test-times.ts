@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
+import { RUNS_SLOW_TESTS } from '../lab/slow-tests.ts'
 
 /** How long a command took beside the other tests. */
 export interface Time {
@@ -12,7 +13,8 @@ export interface Time {
 /** By the command's name, which is `LEVEL: TITLE`. */
 export type Times = ReadonlyMap<string, Time>
 
-const FILE = join(import.meta.dirname, 'test-times.txt')
+/** The slow tests make some of the shortest files the longest, and those must start first. */
+const FILE = join(import.meta.dirname, RUNS_SLOW_TESTS ? 'slow-test-times.txt' : 'test-times.txt')
 const HEADER =
   '# Wall and CPU seconds on two cores, three commands at a time. The runner writes this with --save-times.'
 
