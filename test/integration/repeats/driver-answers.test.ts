@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { refusing } from '../../lab/container.ts'
+import { filesSettle } from '../../lab/file-time.ts'
 import { flushNodes, nodesReady } from '../../lab/nodes.ts'
 import { RepeatFolder, UNCHECKED } from './repeat-folder.ts'
 
@@ -56,3 +57,16 @@ for (const isTraced of [true, false]) {
     })
   }
 }
+
+test('a failed query for the search path is repeated as soon as its cause is gone', async (t) => {
+  const folder = new RepeatFolder(t, { 'a.c': 'int a;\n', 'root/usr/include': 'not a directory' }, UNCHECKED)
+  const command = 'hgbuild gcc --sysroot=$PWD/root -c a.c'
+  await folder.shell('hg node start --detach')
+  await nodesReady(folder)
+  assert.match((await folder.shell(command)).stderr, /not a directory/)
+  await folder.shell('rm root/usr/include')
+  await filesSettle()
+  assert.equal(await folder.repeatedBy(command), 0)
+  await flushNodes(folder)
+  assert.equal(await folder.repeatedBy(command), 1)
+})

@@ -79,8 +79,9 @@ interface CachedResult {
 
 /** A default search path as a compiler reported it. */
 interface Reported {
-  readonly defaults: DefaultSearchPath
-  /** Whether the driver would still report it. */
+  /** Undefined if the query failed, or its answer cannot be used. */
+  readonly defaults: DefaultSearchPath | undefined
+  /** Whether the driver would still give the same answer. */
   readonly isCurrent: (query: SearchPathQuery) => boolean
 }
 
@@ -88,7 +89,7 @@ interface Reported {
 export class SearchPaths {
   readonly #files: SearchPathsComponents['files']
   readonly #processes: ToolchainProcesses
-  readonly #reported: QueryCache<Reported | undefined>
+  readonly #reported: QueryCache<Reported>
   readonly #answerChecks: AnswerChecks
   readonly #results = new AgingMap<string, CachedResult>(SEARCH_ANSWERS_MAX / 2)
 
@@ -111,7 +112,7 @@ export class SearchPaths {
     const options = includeOptions(query.options)
     if (options.unsupported !== undefined) return undefined
     const reported = this.#ask(query, options)
-    const build = (found: Reported | undefined) => found && this.#build(key, query, options, found)
+    const build = (found: Reported) => this.#build(key, query, options, found)
     return reported instanceof Promise ? reported.then(build) : build(reported)
   }
 
@@ -121,6 +122,7 @@ export class SearchPaths {
     options: IncludeOptions,
     { defaults, isCurrent }: Reported,
   ): SearchPathAnswer | undefined {
+    if (defaults === undefined) return undefined
     const { family, cwd, env, language, pass } = query
     const { bracket, system } = environmentFolders(env, language)
     // clang's driver turns CPLUS_INCLUDE_PATH into further `-cxx-isystem` options.
@@ -143,7 +145,7 @@ export class SearchPaths {
   }
 
   /** Returns the default search path: a cached one, or the compiler's answer. */
-  #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions): Reported | undefined | Promise<Reported | undefined> {
+  #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions): Reported | Promise<Reported> {
     const { toolchain, driver, language, cwd, env, pass } = query
     const drive = isAmongDrives(cwd) ? cwd.slice(0, '/C:'.length) : ''
     const namesPaths = targetArgs.some((arg) => /[\\/]/.test(arg) || SELECTS_INSTALLATION.test(arg))
@@ -158,20 +160,20 @@ export class SearchPaths {
       Boolean(env.get('CPATH')),
       ...(query.state === undefined ? [] : [query.state]),
     ])
-    const ask = async (): Promise<Reported | undefined> => {
+    const ask = async (): Promise<Reported> => {
       const { processes = this.#processes } = query
       const { answer: defaults, check } = await this.#answerChecks.ask({ key, processes, env, pass }, (observed) =>
         this.#answer(observed, query, targetArgs).catch(() => undefined),
       )
-      if (defaults === undefined) return undefined
       if (check.isObserved) return { defaults, isCurrent: check.holds }
+      if (defaults === undefined) return { defaults, isCurrent: () => true }
       const isUnchanged = watchInstallation(this.#files, defaults, query)
       return { defaults, isCurrent: (use) => isUnchanged(use.pass) && check.holds(use) }
     }
-    // Failures expire, since they may be transient.
-    return this.#reported.get(key, ask, (found, ageMs) =>
-      found ? found.isCurrent(query) && this.#hasFolders(found.defaults, pass) : ageMs < QUERY_RETRY_MS,
-    )
+    // A failure may be transient, so it expires even if nothing has changed.
+    const isValid = ({ defaults, isCurrent }: Reported, ageMs: number): boolean =>
+      isCurrent(query) && (defaults ? this.#hasFolders(defaults, pass) : ageMs < QUERY_RETRY_MS)
+    return this.#reported.get(key, ask, isValid)
   }
 
   #areSame(folders: ReadonlyMap<string, string | undefined>, pass: number): boolean {

@@ -108,7 +108,7 @@ export class LinkerAnswers {
 
   /** Whether a cached result is still valid. Failures expire, since they may be transient. */
   #isValid({ answer, check }: CachedQuery, ageMs: number, query: LinkQuery): boolean {
-    if (answer === undefined) return ageMs < QUERY_RETRY_MS
+    if (answer === undefined) return ageMs < QUERY_RETRY_MS && (!check.isObserved || check.holds(query))
     const absent = [...answer.absentFolders, ...answer.absentLinkers]
     return (
       absent.every((path) => this.#isAbsent(path, query.pass)) && areSpecsUnchanged(answer.specs) && check.holds(query)
