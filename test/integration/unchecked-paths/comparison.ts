@@ -12,7 +12,7 @@ const ATTEMPTS_MAX = 6
 
 /** Compares calls under `hgbuild` with plain ones. One node runs throughout, and the other is stopped for each change. */
 export class Comparison {
-  readonly differences: string[] = []
+  readonly failures: string[] = []
   readonly #nodes: Nodes
   #lastChange = 'nothing'
 
@@ -53,8 +53,10 @@ export class Comparison {
           break
         }
         if (served.by === 'launcher' || (served.by === 'node' && project.subject.isServedByNode)) waiting.delete(each)
-        else if (attempt >= ATTEMPTS_MAX)
-          assert.fail(`no hit for ${project.subject.name}, ${when}: ${await node.explain()}`)
+        else if (attempt >= ATTEMPTS_MAX) {
+          this.#fail(`NO HIT ${project.subject.name}, ${when}: ${await node.explain()}`)
+          waiting.delete(each)
+        }
         // A change may have made a query fail, and a node waits for a while before it asks again.
         else if (attempt === 2 && served.by === 'compiler') await node.stop().then(() => node.start())
       }
@@ -65,10 +67,14 @@ export class Comparison {
     const part = PARTS.find((each) => !isDeepStrictEqual(outcome[each], plain[each]))
     if (part === undefined) return true
     const [found, expected] = [outcome, plain].map((each) => JSON.stringify(each[part] ?? null).slice(0, 200))
-    const difference = `${subject.name}, ${when}: the ${by} gave ${part} ${found} instead of ${expected}`
-    this.differences.push(difference)
-    console.log(`DIFFERENT ${difference}`)
+    this.#fail(`DIFFERENT ${subject.name}, ${when}: the ${by} gave ${part} ${found} instead of ${expected}`)
     return false
+  }
+
+  /** The search goes on, so that one long run shows all failures. */
+  #fail(message: string): void {
+    this.failures.push(message)
+    console.log(message)
   }
 }
 

@@ -1,4 +1,5 @@
-// The part of the test that runs in the overlay. It exits with 1 if a call under hgbuild has differed from the plain one.
+// The part of the test that runs in the overlay. It exits with 1 if a call under hgbuild has differed from the plain one,
+// or has not become a hit again.
 import assert from 'node:assert/strict'
 import { existsSync, globSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -54,7 +55,7 @@ try {
 } finally {
   for (const node of Object.values(nodes)) await node.stop()
 }
-process.exitCode = comparison.differences.length > 0 ? 1 : 0
+process.exitCode = comparison.failures.length > 0 ? 1 : 0
 
 async function firstCalls(): Promise<readonly Call[]> {
   const baselines: Baseline[] = []

@@ -53,6 +53,6 @@ for (const seed of seeds('1')) {
     ]
     const command = [process.execPath, join(import.meta.dirname, 'search.ts'), JSON.stringify(init)]
     const exitCode = runInOverlay(command, { directories, xino: isLargeMachine ? 'on' : 'off' })
-    assert.equal(exitCode, 0, 'the output above has the differences')
+    assert.equal(exitCode, 0, 'the output above has the failures')
   })
 }
