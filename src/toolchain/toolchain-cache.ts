@@ -77,7 +77,10 @@ const isKnown: Shape<KnownToolchain> = fields({
   files: (value): value is readonly FileStamp[] => isStampList(value) && value.length > 0,
   absent: list(text, Number.POSITIVE_INFINITY),
   configFolders: added(
-    list(fields<ConfigFolder>({ path: text, names: list(text, Number.POSITIVE_INFINITY) }), Number.POSITIVE_INFINITY),
+    list(
+      fields<ConfigFolder>({ path: text, suffix: added(text), names: list(text, Number.POSITIVE_INFINITY) }),
+      Number.POSITIVE_INFINITY,
+    ),
   ),
   fromPath: list(fields<ProgramFromPath>({ name: text, file: added(isStamp) }), Number.POSITIVE_INFINITY),
 })

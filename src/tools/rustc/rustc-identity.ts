@@ -4,6 +4,7 @@ import { hasText } from '../../base/files/large-files.ts'
 import { allHomes } from '../../base/system/user-home.ts'
 import { disk } from '../../inputs/reads.ts'
 import { compilerLibraries } from '../../toolchain/compiler-libraries.ts'
+import { listBySuffix } from '../../toolchain/config-folders.ts'
 import { SHELL_START_VARIABLE } from '../../toolchain/forwarding-script.ts'
 import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
@@ -56,7 +57,14 @@ async function identify(
   const source = sourceMarker(driver)
   const sources = disk.exists(source) ? new Set([source, disk.realPath(source) ?? source]) : []
   const usual = standardDirectory(driver, target)
-  const standard = cratesIn(disk.realPath(libdir) === disk.realPath(usual) ? usual : libdir)
+  const directory = disk.realPath(libdir) === disk.realPath(usual) ? usual : libdir
+  const preferred = PREFERRED.map((name) => `${sysroot}/${name}`)
+  // The standard library may be incomplete, as during an installation. No file's stamp shows the crates that come later.
+  const configFolders = [
+    listBySuffix(directory, ''),
+    ...preferred.filter((path) => disk.exists(path)).map((path) => listBySuffix(dirname(path), basename(path))),
+  ]
+  const standard = cratesIn(directory)
   const files = [driver, ...compiler, ...standard, ...sources].flatMap((path) => stampFile(path) ?? [])
   const lines = await Promise.all(
     files.map(async (file) => `${basename(file.path)} ${await digestOfFile(table, file)}`),
@@ -64,8 +72,8 @@ async function identify(
   // Outputs may name where a link to the source leads.
   const identity = [about, ...lines, ...[...sources].slice(1)].join('\n')
   const toolchain = { id: sha256(identity) as ToolchainId, version: `rustc ${release}`, target, driver }
-  const absent = [source, ...PREFERRED.map((name) => `${sysroot}/${name}`)].flatMap((path) => absentPart(path) ?? [])
-  return { toolchain, identity, files, absent, configFolders: [], fromPath: [] }
+  const absent = [source, ...preferred].flatMap((path) => absentPart(path) ?? [])
+  return { toolchain, identity, files, absent, configFolders, fromPath: [] }
 }
 
 /** If this file of the standard library's source is installed, outputs name that source instead of `/rustc/…`. */

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { NEWEST_RUST_BIN } from '../../setup/rust-toolchain.ts'
 import { type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
-import { CCACHE, ccacheAsCc, homebrewRustup, MOLD, nixWrapper, RUSTUP } from './installations.ts'
+import { CCACHE, ccacheAsCc, homebrewRustup, MOLD, nixWrapper, RUSTUP, toolchainCopy } from './installations.ts'
 import { skip, Workspace } from './workspace.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-rust-')))
@@ -38,6 +38,23 @@ suite('installations and settings of Rust', { skip }, () => {
     project.env['NIX_RUSTFLAGS'] = '-O'
     await project.expectAlike([{ top: LOCAL }])
     assert.equal((await project.crate('top', 'broken').expectAlike([{ top: LOCAL }])).exitCode, 101)
+  })
+
+  test('a rustc that was first seen without its standard library is identified again', async () => {
+    const sysroot = join(root, 'incomplete')
+    const bin = toolchainCopy(sysroot, NEWEST_RUST_BIN)
+    const crates = '$(bin/rustc --print=target-libdir)'
+    const faults = [
+      { cause: `mv ${crates}/libstd-* .`, repair: `mv libstd-* ${crates}` },
+      { cause: 'mkdir -p lib64/rustlib', repair: 'rmdir lib64/rustlib' },
+    ]
+    for (const { cause, repair } of faults) {
+      const project = program().firstInPath(bin)
+      await project.run(`cd ${sysroot} && ${cause}`)
+      assert.match((await project.fromScratch('hgbuild cargo build -q')).stderr, /can't find crate for `std`/)
+      await project.run(`cd ${sysroot} && ${repair}`)
+      await project.expectAlike(thenCached('links'))
+    }
   })
 
   test('a checkout is known by its real directory, whatever PWD says', async () => {
