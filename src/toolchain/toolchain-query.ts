@@ -25,6 +25,12 @@ export async function askToIdentify(
   throw new ToolchainError({ code: 'TOOLCHAIN_SILENT' }, `no answer to \`${argv.join(' ')}\``)
 }
 
+/** What a query has printed. Throws if it failed, because its empty output would leave a part out of the identity. */
+export function outputOf({ exitCode, stdout, stderr }: Answer, option: string): string {
+  if (exitCode !== 0) throw broken(`it fails with ${option}`, stderr)
+  return stdout
+}
+
 /** Creates a `TOOLCHAIN_BROKEN` error whose message ends with the first line of the compiler's output. */
 export function broken(what: string, output = ''): ToolchainError {
   const [line = ''] = output.trim().split('\n')

@@ -26,6 +26,7 @@ import { pathFolders, programFolders } from './program-folders.ts'
 import type { ToolchainRegistryComponents, ToolchainRegistryInit } from './registry-components.ts'
 import type { CompilerStart, Identifying, Unidentified } from './registry-entries.ts'
 import { removeScratchFolders, scratchParent } from './scratch-folder.ts'
+import { stableIdentity } from './stable-identity.ts'
 import { StoreAssemblers } from './store-assemblers.ts'
 import { type AnyToolchain, hasFamily, type Toolchain, type ToolchainId } from './toolchain.ts'
 import { type KnownToolchain, readToolchainCache, writeToolchainCache } from './toolchain-cache.ts'
@@ -267,7 +268,8 @@ export class ToolchainRegistry {
         if (!differs) return this.#adopt(path, own, linked)
       }
       const assemblerFolder = this.#assemblers.folderFor(path)
-      const identified = found && (await this.#kindOf(path).identify(this.#probing(path), path))
+      const identify = () => this.#kindOf(path).identify(this.#probing(path), path)
+      const identified = found && (await stableIdentity(this.#clock, identify))
       if (identified !== undefined) {
         const toolchain = { ...identified.toolchain, ...(assemblerFolder && { assemblerFolder }) }
         return this.#remember(path, own, { ...identified, toolchain })

@@ -11,7 +11,7 @@ import { isBinary } from '../../toolchain/toolchain-driver.ts'
 import { absentPart, digestOfFile, stampFile } from '../../toolchain/toolchain-files.ts'
 import type { IdentifiedToolchain, ToolchainComponents, ToolchainKind } from '../../toolchain/toolchain-kind.ts'
 import type { ToolchainProbe } from '../../toolchain/toolchain-probe.ts'
-import { askToIdentify, broken } from '../../toolchain/toolchain-query.ts'
+import { askToIdentify, broken, outputOf } from '../../toolchain/toolchain-query.ts'
 
 const PROBE: ToolchainProbe = {
   input: 'probe.rs',
@@ -44,7 +44,8 @@ async function identify(
   const { processes, table, temporaryFolder: cwd } = components
   const isSmall = Number(stampFile(driver)?.size) < DRIVER_MAX_BYTES
   if (!isSmall || !isBinary(driver) || !(await hasText(driver, 'librustc_driver'))) return undefined
-  const ask = async (arg: string) => (await askToIdentify(processes, [driver, arg], { cwd, env: {} })).stdout.trim()
+  const ask = async (arg: string) =>
+    outputOf(await askToIdentify(processes, [driver, arg], { cwd, env: {} }), arg).trim()
   const [about, sysroot, libdir] = await Promise.all([ask('-vV'), ask('--print=sysroot'), ask('--print=target-libdir')])
   const [, target, release] = /^host: (\S+)\nrelease: (\S+)/m.exec(about) ?? []
   if (target === undefined) throw broken('it does not report its version', about)

@@ -8,6 +8,7 @@ import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { findInPath, isBinary } from '../../../toolchain/toolchain-driver.ts'
 import { stampFile } from '../../../toolchain/toolchain-files.ts'
 import type { Answer, ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import { outputOf } from '../../../toolchain/toolchain-query.ts'
 import { FAMILIES } from '../families/families.ts'
 import { joinedPath } from '../includes/header-name.ts'
 import { readConfiguration, reportedConfigFiles, reportedConfigFolders } from './clang-configuration.ts'
@@ -53,12 +54,13 @@ export async function findParts(
   components: PartsComponents,
   report: DriverReport,
 ): Promise<ToolchainParts | undefined> {
-  const { ask, pathFolders } = components
+  const { pathFolders } = components
+  const ask = async (option: string): Promise<string> => outputOf(await components.ask(option), option)
   const { driver, family, text } = report
   const programs: { name: string; own: boolean; file: string | undefined }[] = []
   // One at a time: each concurrent query forks the node, which takes longer than the query.
   for (const name of FAMILIES[family].identity.programs) {
-    const answer = (await ask(`-print-prog-name=${name}`)).stdout.trim()
+    const answer = (await ask(`-print-prog-name=${name}`)).trim()
     const own = isAbsolute(answer)
     programs.push({ name, own, file: own ? answer : findInPath(answer, pathFolders) })
   }
@@ -79,7 +81,7 @@ export async function findParts(
   const assembler = files.get('as')
   const libraries = assembler === undefined ? [] : await compilerLibraries(components, assembler, BINUTILS_LIBRARIES)
   for (const file of libraries) if (!OF_DISTRIBUTION.test(file)) files.set(basename(file), file)
-  const searched = (await ask('-print-search-dirs')).stdout
+  const searched = await ask('-print-search-dirs')
   const specs = reportedSpecs(text, searched, components.temporaryFolder)
   for (const [index, file] of specs.read.entries())
     if (stampFile(file)) files.set(`Reading specs from${index === 0 ? '' : `:${index}`}`, file)
@@ -88,6 +90,8 @@ export async function findParts(
   const prefixed = driverFolders(searched, 'programs').map((folder) => joinedPath(folder, `${report.target}-as`))
   const passed = [
     ...programs.flatMap((program) => candidatesBefore(program, programSearchPath)),
+    // These have disappeared since the driver named them.
+    ...programs.flatMap(({ name, file }) => (files.has(name) ? [] : (file ?? []))),
     ...prefixed,
     ...specsCandidates(searched),
     ...specs.passed,
