@@ -6,7 +6,7 @@ import { disk } from '../inputs/reads.ts'
 import type { ToolchainDependencies } from './toolchain-kind.ts'
 import { broken } from './toolchain-query.ts'
 
-/** One that overlaps a change, and two that agree. */
+/** Enough for one attempt that overlaps a change, followed by two that agree. */
 const ATTEMPTS_MAX = 3
 
 /**

@@ -51,7 +51,7 @@ export interface ToolchainDependencies {
   readonly absent: readonly string[]
   /** The programs that the driver looks up in PATH; `file` is undefined for one that was not found. */
   readonly fromPath: readonly ProgramFromPath[]
-  /** Where clang looks for configuration files, and rustc for its crates. Undefined in entries saved before 0.3. */
+  /** Where the compiler looks for configuration files or libraries. Undefined in entries saved before 0.3. */
   readonly configFolders?: readonly ConfigFolder[] | undefined
 }
 
