@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -19,6 +20,8 @@ struct pending {
 
 static struct pending pending[LAUNCHER_FILES_MAX];
 static int pending_count;
+static const char *committed[LAUNCHER_FILES_MAX]; /* The paths of the previous commit. */
+static int committed_count;
 static int open_file = -1; /* The current file, until it is complete. */
 static uint64_t remaining;
 static char *temporaries[LAUNCHER_FILES_MAX];
@@ -107,16 +110,26 @@ int copy_to_file(const char *path, uint32_t crc) {
 
 uint64_t file_bytes_remaining(void) { return remaining; }
 
+static bool was_committed(const char *path) {
+  for (int i = 0; i < committed_count; i++) {
+    if (strcmp(committed[i], path) == 0) return true;
+  }
+  return false;
+}
+
 /*
  * Unlinks the target first: renaming over a file makes ext4 flush the new one at once (auto_da_alloc), which costs a
- * millisecond for a large object. Compilers also remove the old output while they work.
+ * millisecond for a large object. Compilers also remove the old output while they work. A file of the previous
+ * commit is replaced atomically, because the build may already be reading it.
  */
 int commit_files(void) {
   for (int i = 0; i < pending_count; i++) {
-    unlink(pending[i].path); /* If this fails, rename reports why. */
+    if (!was_committed(pending[i].path)) unlink(pending[i].path); /* If this fails, rename reports why. */
     if (rename(pending[i].temporary_path, pending[i].path) < 0) return errno;
     pending[i].temporary_path = NULL;
   }
+  for (int i = 0; i < pending_count; i++) committed[i] = pending[i].path;
+  committed_count = pending_count;
   pending_count = 0;
   return 0;
 }

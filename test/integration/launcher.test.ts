@@ -663,6 +663,24 @@ scenario('a committed file is there for the next run, and a temporary one is gon
   assert.deepEqual(bench.files(), ['program'])
 })
 
+scenario(
+  'a committed file stays in place until its next version replaces it',
+  async (bench) => {
+    await bench.agent(async (agent) => {
+      agent.send(...file('x.d', 'early'), { type: 'commit' }, ...file('x.d', 'final'))
+      // The rename now fails, which shows what a reader would find just before it.
+      agent.send(shell(1, 'rm .hg-*.tmp'))
+      await agent.ended(1)
+      agent.send({ type: 'exit', code: 0 })
+      await agent.heard('failed')
+      agent.send({ type: 'exit', code: 3 })
+    })
+    assert.equal((await bench.call(COMPILE)).code, 3)
+    assert.equal(readFileSync(join(bench.work, 'x.d'), 'utf8'), 'early')
+  },
+  ['native'],
+)
+
 const UNWRITABLE: readonly (readonly [name: string, path: string, errno: number, limit?: string])[] = [
   ['its folder is missing', 'missing/x.o', constants.errno.ENOENT],
   ['a folder has its name', 'folder', constants.errno.EINVAL],
