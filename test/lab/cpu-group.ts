@@ -7,6 +7,8 @@ export interface CpuGroup {
   readonly hasQuota: boolean
   /** Lifts its bound, or sets it again. */
   limit(state: 'on' | 'off'): void
+  /** Sets its share of a busy machine, as a multiple of the default. Needs `CpuGroups.quotas`. */
+  setWeight(factor: number): void
   /** Its directories: in version 1, that of `cpu` and then that of `cpuacct`, unless they are one. */
   readonly folders: readonly string[]
   /** Files into which a process writes its id to become a member, with all it starts. */
@@ -47,7 +49,7 @@ export function inGroup({ memberFiles }: CpuGroup, command: readonly string[]): 
 }
 
 /** The part of a group that both versions share; version 1 has a folder for each controller. */
-export function groupOf(folders: readonly string[]): Omit<CpuGroup, 'usedSeconds' | 'hasQuota' | 'limit'> {
+export function groupOf(folders: readonly string[]): Pick<CpuGroup, 'folders' | 'memberFiles' | 'members' | 'remove'> {
   const memberFiles = folders.map((folder) => join(folder, 'cgroup.procs'))
   // In a container, processes outside of it are listed as 0: to signal that one would be to signal ourselves.
   const membersOf = (file: string) =>
@@ -87,7 +89,8 @@ function groupsOfVersion1(cpu: string, cpuacct: string): CpuGroups | undefined {
     }
     limit('on')
     const usedSeconds = () => Number(readFileSync(join(cpuacct, name, 'cpuacct.usage'), 'utf8')) / 1e9
-    return { ...groupOf(folders), hasQuota: cores !== undefined, limit, usedSeconds }
+    const setWeight = (factor: number) => writeFileSync(join(cpu, name, 'cpu.shares'), String(1024 * factor))
+    return { ...groupOf(folders), hasQuota: cores !== undefined, limit, setWeight, usedSeconds }
   }
   return usable({ version: 1, quotas: true, create })
 }
@@ -106,7 +109,8 @@ function groupsOfVersion2(root: string): CpuGroups | undefined {
       const micros = /^usage_usec (\d+)$/m.exec(readFileSync(join(folder, 'cpu.stat'), 'utf8'))?.[1]
       return Number(micros ?? 0) / 1e6
     }
-    return { ...groupOf([folder]), hasQuota: cores !== undefined, limit, usedSeconds }
+    const setWeight = (factor: number) => writeFileSync(join(folder, 'cpu.weight'), String(100 * factor))
+    return { ...groupOf([folder]), hasQuota: cores !== undefined, limit, setWeight, usedSeconds }
   }
   return usable({ version: 2, quotas: enableCpuController(root), create })
 }

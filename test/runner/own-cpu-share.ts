@@ -1,10 +1,8 @@
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { cpuGroups, inGroup } from '../lab/cpu-group.ts'
 import { LAB_PREFIX, removeGroup } from '../lab/sweep.ts'
 
-/** Twice the default in each version of cgroups, because each host of a LAN test has a group, too. */
-const WEIGHT = { 1: ['cpu.shares', '2048'], 2: ['cpu.weight', '200'] } as const
+/** Twice the default, because each host of a LAN test has a group, too. */
+const WEIGHT = 2
 
 const groups = process.platform === 'linux' ? cpuGroups() : undefined
 let count = 0
@@ -20,9 +18,8 @@ export async function withOwnCpuShare<T extends { readonly cpuSeconds: number }>
   if (!groups?.quotas) return run(command)
   count += 1
   const group = groups.create(`${LAB_PREFIX}${process.pid}-tests-${count}`, undefined)
-  const [weightFile, weight] = WEIGHT[groups.version]
   try {
-    writeFileSync(join(group.folders[0] ?? '', weightFile), weight)
+    group.setWeight(WEIGHT)
     const result = await run(inGroup(group, command))
     // The group also counts detached nodes, but not the hosts of a LAN.
     return { ...result, cpuSeconds: Math.max(result.cpuSeconds, group.usedSeconds() ?? 0) }
