@@ -7,7 +7,7 @@ export interface CpuGroup {
   readonly hasQuota: boolean
   /** Lifts its bound, or sets it again. */
   limit(state: 'on' | 'off'): void
-  /** Sets its share of a busy machine, as a multiple of the default. Needs `CpuGroups.quotas`. */
+  /** Sets its share of a busy machine, as a multiple of the default. Does nothing without the CPU controller. */
   setWeight(factor: number): void
   /** Its directories: in version 1, that of `cpu` and then that of `cpuacct`, unless they are one. */
   readonly folders: readonly string[]
@@ -96,6 +96,7 @@ function groupsOfVersion1(cpu: string, cpuacct: string): CpuGroups | undefined {
 }
 
 function groupsOfVersion2(root: string): CpuGroups | undefined {
+  const quotas = enableCpuController(root)
   const create = (name: string, cores: number | undefined): CpuGroup => {
     const folder = join(root, name)
     mkdirSync(folder, { recursive: true })
@@ -109,10 +110,12 @@ function groupsOfVersion2(root: string): CpuGroups | undefined {
       const micros = /^usage_usec (\d+)$/m.exec(readFileSync(join(folder, 'cpu.stat'), 'utf8'))?.[1]
       return Number(micros ?? 0) / 1e6
     }
-    const setWeight = (factor: number) => writeFileSync(join(folder, 'cpu.weight'), String(100 * factor))
+    const setWeight = (factor: number) => {
+      if (quotas) writeFileSync(join(folder, 'cpu.weight'), String(100 * factor))
+    }
     return { ...groupOf([folder]), hasQuota: cores !== undefined, limit, setWeight, usedSeconds }
   }
-  return usable({ version: 2, quotas: enableCpuController(root), create })
+  return usable({ version: 2, quotas, create })
 }
 
 /** In version 2 a group's children get a controller only if the group hands it down. */

@@ -36,6 +36,7 @@ export class DebianHost {
   }
 
   static async boot(host: Host, { machine, program, timeoutMs, emptied = [] }: DebianHostInit): Promise<DebianHost> {
+    if (machine === 'arm64') host.reserveCpuForEmulation()
     host.spawn(onDebian(machine, ['sh', '-c', BOOT], { home: host.folder, program }), { timeoutMs })
     const booted = join(host.folder, 'booted')
     const keeper = await eventually(

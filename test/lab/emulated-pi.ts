@@ -52,6 +52,7 @@ export class EmulatedPi {
     const server = createServer().listen(join(host.folder, 'console')).unref()
     const disk = ['-drive', `id=disk,if=none,format=raw,snapshot=on,file=${join(PI_IMAGE, 'disk')}`]
     const kernel = ['-kernel', join(PI_IMAGE, 'vmlinuz'), '-append', `${KERNEL_OPTIONS} address=${host.address}`]
+    host.reserveCpuForEmulation()
     const qemu = host.spawn(['sh', '-ec', BRIDGE, 'sh', ...MACHINE, ...disk, ...kernel], { timeoutMs: UP_MAX_MS })
     const failed = qemu.ended.then((result) => assert.fail(describeResult(result)))
     const [socket] = await Promise.race([once(server, 'connection'), failed])

@@ -60,6 +60,12 @@ exec nsenter --net="/run/netns/$namespace" unshare --mount --uts --propagation p
   echo $!' sh "$@"`
 
 /**
+ * An emulated node's first compile blocks its main thread for about 3 s of CPU time. With the default share of a busy
+ * machine, that takes longer than the launcher waits for a silent node.
+ */
+const EMULATION_CPU_WEIGHT = 8
+
+/**
  * Takes a command into a host: $1 the process that keeps it, $2 files of its control group, then the command. Everything is
  * `exec`, so the process that was started is the command itself.
  */
@@ -162,6 +168,11 @@ export class Host {
   /** CPU time of all that ran here so far; undefined where the system does not count it. */
   cpuSeconds(): number | undefined {
     return this.#components.group?.usedSeconds()
+  }
+
+  /** Gives a host that emulates another processor about a whole core, even while other tests run. */
+  reserveCpuForEmulation(): void {
+    this.#components.group?.setWeight(EMULATION_CPU_WEIGHT)
   }
 
   /** Gives this host all that the machine has while `work` runs. */

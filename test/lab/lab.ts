@@ -27,8 +27,6 @@ export interface LabInit {
   readonly hosts: number
   /** The share of one core that each host gets: 0.35; or one for each. Without it, as much as the machine has. */
   readonly quota?: number | readonly number[]
-  /** Each host's share of a busy machine, as a multiple of the default. */
-  readonly weights?: readonly number[]
   /** Divides each host's quota into this many slow cores (slow-cores.ts); or one number for each. Check `slowCoresMissing()` first. */
   readonly cores?: number | readonly number[]
   /** Slows the clocks of the Node programs on hosts with slow cores. */
@@ -77,7 +75,6 @@ export function createLab(init: LabInit): Lab {
     const [share, count] = [init.quota, init.cores].map((each) => (typeof each === 'object' ? each[index] : each))
     const group = control?.create(`${name}-${host}`, share)
     if (group !== undefined) groups.push(group)
-    if (control?.quotas) group?.setWeight(init.weights?.[index] ?? 1)
     const hidden = names.filter((other) => other !== host).map(folderOf)
     const system = systemOf(init, index + 1)?.(folderOf(host))
     const isDivided = count !== undefined && group !== undefined && share !== undefined

@@ -23,11 +23,6 @@ import { bringLua, COMPILERS, makeLua, objectsMade, recordedObjects } from './bu
 const PROJECT = join(import.meta.dirname, '../..')
 /** Emulated, everything takes some thirty times as long. */
 const PATIENCE_MS = 600_000
-/**
- * The emulated node's first compile blocks its main thread for about 3 s of CPU time, and the launcher gives up after
- * 10 s of silence. The Pi therefore needs about a whole core, even while other tests run.
- */
-const PI_CPU_WEIGHT = 8
 /** Each look runs a build. */
 const PROBE_POLL_MS = 4_000
 
@@ -64,7 +59,7 @@ suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, t
   let pc: WindowsMachine
 
   before(async () => {
-    lab = createLab({ hosts: 4, weights: [1, PI_CPU_WEIGHT, 1, 1], macs: macMissing() ? [] : [4] })
+    lab = createLab({ hosts: 4, macs: macMissing() ? [] : [4] })
     const program = join(lab.host(2).folder, 'package')
     const target = PACKAGE_TARGETS['linux-arm64']
     if (target !== undefined) await fillPackage(PROJECT, program, target)
