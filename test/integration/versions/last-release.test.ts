@@ -37,8 +37,9 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
     await old.run('hg config set name upgraded')
     await old.run('hg mesh key new')
     await old.start()
-    await old.run('hgbuild make')
+    await buildWithAdvice(old, 'make')
     const fields = await fieldsOf(old, 'a.c')
+    assert.ok(fields.includes('build:explanation:bestChange:code'))
     await old.run('hg pause 1h')
     const state = await stateOf(old)
     await old.run('hg node stop')
@@ -49,7 +50,7 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
     await present.run('hg cache verify')
     assert.match(await present.run('hgbuild make -B'), /2 compiles: 2 cached/)
     await present.run('hg resume')
-    await present.run('hgbuild make secret.o')
+    await buildWithAdvice(present, 'make secret.o')
     assertIncludes(await fieldsOf(present, 'secret.c'), fields)
   })
 
@@ -143,6 +144,11 @@ function installed(program: string, project: SmallProject) {
     start: (...flags: string[]) => succeed('hg node start --detach', ...flags),
     object: () => readFileSync(join(project.path, 'a.o')),
   }
+}
+
+/** `bestChange` is null unless a change would save much time, so this build sleeps for a third of its time or more. */
+function buildWithAdvice({ run }: Installed, command: string): Promise<string> {
+  return run('hgbuild bash -c', `${command} && sleep $((SECONDS / 2 + 1))`)
 }
 
 async function commandLinesOf(program: string): Promise<readonly string[]> {
