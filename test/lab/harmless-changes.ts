@@ -7,6 +7,12 @@ import { askNode, flushNodes } from './nodes.ts'
 /** Wraps a shell command that runs make. `value` is a small number that varies the change. */
 type Change = (command: string, value: number) => string
 
+/**
+ * make exports the name of its terminal, and each run of `script` takes whichever one is free. Both builds of a round must
+ * see the same name, or the round would count the cost of two changes.
+ */
+const SAME_TERMINAL = 'MAKE_TERMOUT=/dev/tty MAKE_TERMERR=/dev/tty'
+
 /** What differs between two builds in ordinary life, without any effect on their results. */
 const HARMLESS_CHANGES: Readonly<Record<string, Change>> = {
   'one more variable': (command, value) => `export PANE_${value}=%1; ${command}`,
@@ -20,7 +26,7 @@ const HARMLESS_CHANGES: Readonly<Record<string, Change>> = {
   'no output': (command) => `(${command}) >/dev/null 2>&1`,
   'another TERM': (command) => `export TERM=screen COLORTERM=truecolor; ${command}`,
   'a terminal': (command, value) =>
-    `script -qec 'stty cols ${80 + value}; ${command.replaceAll("'", "'\\''")}' /dev/null`,
+    `${SAME_TERMINAL} script -qec 'stty cols ${80 + value}; ${command.replaceAll("'", "'\\''")}' /dev/null`,
 }
 
 export const OBJECTS: readonly string[] = Array.from({ length: 20 }, (_, at) => `part${at}.o`)
