@@ -1,6 +1,6 @@
 import { delimiter, isAbsolute, join } from 'node:path'
 import { pause } from '../base/async/repeat.ts'
-import { TOOLCHAIN_IDLE_WAIT_MAX_MS } from '../base/limits/limits.ts'
+import { TOOLCHAIN_IDLE_POLL_MS, TOOLCHAIN_IDLE_WAIT_MAX_MS } from '../base/limits/limits.ts'
 import { LIKELY_COMPILER, STARTED_BY_BUILD } from '../status/node-fit.ts'
 import { findDriver, findInPath } from '../toolchain/toolchain-driver.ts'
 import { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
@@ -39,15 +39,17 @@ export function makeCompilers(
   let hasPostponed = false
   const wantsUnused = () => {
     hasPostponed = !(waiting > 0 || mayServePeers() || (isListed && !isBuilding()))
+    // The next regular scan is seconds away, and could run into the next build.
+    if (hasPostponed && isListed) void watch.scanWhen(() => !isBuilding())
     return !hasPostponed
   }
   const untilIdle = async (stopping: AbortSignal | undefined) => {
     if (!isBusy() && !isGathering()) return
     changed() // Announce the compilers identified so far.
-    while (isGathering() && !stopping?.aborted) await pause(clock, POLL_MS, stopping)
+    while (isGathering() && !stopping?.aborted) await pause(clock, TOOLCHAIN_IDLE_POLL_MS, stopping)
     const latest = clock.now() + TOOLCHAIN_IDLE_WAIT_MAX_MS
     while (isBusy() && waiting === 0 && clock.now() < latest && !stopping?.aborted)
-      await pause(clock, POLL_MS, stopping)
+      await pause(clock, TOOLCHAIN_IDLE_POLL_MS, stopping)
   }
   const toolchains = new ToolchainRegistry(
     { clock, log, kindOf, processes, statTrust, table, untilIdle, wantsUnused },
@@ -83,6 +85,3 @@ function likelyCompiler(): string | undefined {
   const path = name && findInPath(name, folders)
   return path ? findDriver(path, folders) : undefined
 }
-
-/** How often to check whether the build has ended. */
-const POLL_MS = 250

@@ -2,7 +2,7 @@ import { pause } from '../base/async/repeat.ts'
 import { untilAborted } from '../base/async/until-aborted.ts'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
-import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../base/limits/limits.ts'
+import { TOOLCHAIN_IDLE_POLL_MS, TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../base/limits/limits.ts'
 import type { Logger } from '../base/log.ts'
 import type { AnyToolchain, ToolchainId } from './toolchain.ts'
 import type { ToolchainRegistry } from './toolchain-registry.ts'
@@ -25,6 +25,7 @@ export class ToolchainWatch {
   #stopping = new AbortController()
   #scan: Promise<void> = Promise.resolve()
   #loop: Promise<void> | undefined
+  #isScanPlanned = false
 
   constructor(components: ToolchainWatchComponents) {
     this.#components = components
@@ -69,6 +70,16 @@ export class ToolchainWatch {
       if (!stopping.aborted && idsOf(toolchains.ofAllTools()) !== before) changed()
     })
     return this.#scan
+  }
+
+  /** Scans as soon as `isReady` returns true. Does nothing while an earlier call is still waiting. */
+  async scanWhen(isReady: () => boolean): Promise<void> {
+    if (this.#isScanPlanned) return
+    this.#isScanPlanned = true
+    const stopping = this.#stopping.signal
+    while (!isReady() && !stopping.aborted) await pause(this.#components.clock, TOOLCHAIN_IDLE_POLL_MS, stopping)
+    this.#isScanPlanned = false
+    await this.scan()
   }
 
   async #run(stopping: AbortSignal): Promise<void> {

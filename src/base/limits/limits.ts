@@ -194,6 +194,8 @@ export const TOOLCHAINS_LOOK_MS = 5_000
 export const TOOLCHAINS_LOOK_MIN_MS = 1_000
 /** Compilers that have not been called yet are identified between builds, but each waits at most this long. */
 export const TOOLCHAIN_IDLE_WAIT_MAX_MS = 10_000
+/** How often a postponed identification checks whether the build has ended. */
+export const TOOLCHAIN_IDLE_POLL_MS = 250
 /** A compiler's output for one query. */
 export const TOOLCHAIN_ANSWER_MAX_BYTES = 1 * MIB
 /** Candidate compilers in PATH that are queried. Each link to a compiler counts separately. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../src/base/data/digest.ts'
-import { TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../../../src/base/limits/limits.ts'
+import { TOOLCHAIN_IDLE_POLL_MS, TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../../../src/base/limits/limits.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import type { Toolchain, ToolchainId } from '../../../src/toolchain/toolchain.ts'
 import { ToolchainWatch } from '../../../src/toolchain/toolchain-watch.ts'
@@ -61,6 +61,23 @@ test('a request for a missing compiler triggers a rate-limited scan', async () =
   }
   assert.ok(machine.looks - looks <= 10, `${machine.looks - looks} looks in ten pauses`)
   await watch.stop()
+})
+
+test('a postponed scan runs once, as soon as it may', async () => {
+  const { clock, machine, watch } = watchedMachine()
+  let isBuilding = true
+  await watch.start()
+  void watch.scanWhen(() => !isBuilding)
+  void watch.scanWhen(() => !isBuilding)
+  await clock.run(TOOLCHAINS_LOOK_MIN_MS)
+  assert.equal(machine.looks, 1)
+  isBuilding = false
+  await clock.run(TOOLCHAIN_IDLE_POLL_MS)
+  assert.equal(machine.looks, 2)
+
+  const waiting = watch.scanWhen(() => false)
+  await Promise.all([watch.stop(), waiting])
+  assert.deepEqual([machine.looks, clock.pending], [2, 0])
 })
 
 test('an unresponsive disk does not block shutdown', async () => {
