@@ -136,6 +136,8 @@ export interface Plan {
   readonly redirectedTo?: ((prefix: string, inputList?: string) => Redirected | undefined) | undefined
   /** Called when inputs of the job go to a peer. */
   readonly onSent?: ((peer: PeerId) => void) | undefined
+  /** Called when an attempt on a peer times out or is cancelled. That peer may still cache a result under this key. */
+  readonly onAbandoned?: ((key: ActionKey) => void) | undefined
   /** What the tool can add to the scheduler's reasons to run it locally. */
   readonly causes?: Readonly<Partial<Record<LocalReason, string>>>
   /** The hint to allow alternatives, if that would remove this reason to run it locally. */

@@ -37,6 +37,8 @@ export function peerExecutor(components: ExecutorComponents): Executor {
           ? send(signal)
           : withDeadline(clock, policy.timeoutMs, signal, send))
       } catch (error) {
+        const key = job.action.identity?.key
+        if (key !== undefined && (signal.aborted || error instanceof DeadlineError)) job.onAbandoned?.(key)
         signal.throwIfAborted()
         return afterError(components, job, peer, inputs, error)
       }

@@ -325,16 +325,17 @@ export class Ahead implements BuildObserver {
     }
     const cancelled = new AbortController()
     this.#running.set(id, { pastCompile, cancelled })
+    const attempt = (on: Lease) => compile(pastCompile, on, cancelled.signal, (key) => this.#made.addAbandoned(key))
     try {
       const begunAt = clock.wallTime()
-      let end = await compile(pastCompile, lease, cancelled.signal)
+      let end = await attempt(lease)
       for (
         let tries = 1;
         end.kind === 'nothing' && end.again && tries < TRIES_MAX && this.#hasMachine(job);
         tries += 1
       ) {
         this.#made.spent(end.costMs)
-        end = await compile(pastCompile, await this.#queue(job, signal), cancelled.signal)
+        end = await attempt(await this.#queue(job, signal))
       }
       const verdict = this.#take(end, pastCompile, { source, saved, begunAt })
       if (cancelled.signal.aborted) return verdict

@@ -25,7 +25,13 @@ export type AheadEnd =
   /** No result was stored. `again`: the peer had no room for it or gave it up, and another may do it. */
   | { readonly kind: 'nothing'; readonly costMs: number; readonly again: boolean; readonly diagnostics?: Uint8Array }
 
-export type CompileAhead = (pastCompile: PastCompile, lease: Lease, signal: AbortSignal) => Promise<AheadEnd>
+/** `onAbandoned` is called if this node stops waiting for a peer, which may still finish the compile and cache its result. */
+export type CompileAhead = (
+  pastCompile: PastCompile,
+  lease: Lease,
+  signal: AbortSignal,
+  onAbandoned: (key: ActionKey) => void,
+) => Promise<AheadEnd>
 
 export type CompileAheadComponents = PlanningComponents & {
   readonly executor: Executor
@@ -39,7 +45,7 @@ export type CompileAheadComponents = PlanningComponents & {
 export function createCompileAhead(components: CompileAheadComponents): CompileAhead {
   const { log, realPath, inPlace } = components
 
-  const compile: CompileAhead = async (pastCompile, lease, signal) => {
+  const compile: CompileAhead = async (pastCompile, lease, signal, onAbandoned) => {
     const early = new EarlyCompile(components, { hello: helloOf(components, pastCompile), cancelled: signal, realPath })
     const job = await early.planned
     if (job === undefined) return { kind: 'nothing', costMs: 0, again: false }
@@ -47,7 +53,7 @@ export function createCompileAhead(components: CompileAheadComponents): CompileA
     const timeoutMs = overdueMs(components, lease.expectedMs)
     const policy = { priority: 'idle', timeoutMs, cache: job.policy.cache } as const
     const { executor } = lease.peer === inPlace?.self ? inPlace : components
-    const outcome = await early.run(executor, job, { policy, lease, confirmsText: true })
+    const outcome = await early.run(executor, job, { policy, lease, onAbandoned, confirmsText: true })
     lease.release()
 
     if (outcome.kind === 'declined') {
@@ -68,9 +74,9 @@ export function createCompileAhead(components: CompileAheadComponents): CompileA
     return { kind: 'ready', key: outcome.lookup.key, cached, costMs: cached ? 0 : costMs, diagnostics }
   }
 
-  return async (pastCompile, lease, signal) => {
+  return async (pastCompile, lease, signal, onAbandoned) => {
     try {
-      return await compile(pastCompile, lease, signal)
+      return await compile(pastCompile, lease, signal, onAbandoned)
     } catch (error) {
       log.debug('a compile ahead came to nothing', { source: pastCompile.source, why: messageOf(error) })
       return { kind: 'nothing', costMs: 0, again: false }

@@ -45,6 +45,11 @@ export class MadeResults {
     this.#unused.set(made.key, true)
   }
 
+  /** Records a compile that this node stopped waiting for. A later cache hit for its key means that the peer finished it. */
+  addAbandoned(key: ActionKey): void {
+    this.#unused.set(key, true)
+  }
+
   /** Whether this result was compiled ahead, and no build has asked for it since. */
   has(key: ActionKey): boolean {
     return this.#unused.get(key) === true

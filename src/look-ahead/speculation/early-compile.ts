@@ -46,7 +46,7 @@ export interface EarlyCompileInit extends Omit<GuessedCall, 'onText'> {
   readonly withdrawalOf?: (job: GuessedJob) => () => void
 }
 
-export interface EarlyRun extends Pick<Job, 'lease' | 'onAttempt' | 'awaitTurn'> {
+export interface EarlyRun extends Pick<Job, 'lease' | 'onAttempt' | 'onAbandoned' | 'awaitTurn'> {
   readonly policy: Omit<Policy, 'where'>
   /** Whether doubtful preprocessed source is confirmed at once, so that its result can be stored. */
   readonly confirmsText: boolean

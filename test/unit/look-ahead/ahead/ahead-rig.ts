@@ -51,6 +51,7 @@ export function endedCompile(
 /** A compile ahead that took so long and gave that. */
 export interface FakeEnd {
   readonly ms?: number
+  readonly timesOut?: boolean
   readonly end?: Partial<AheadEnd>
 }
 
@@ -120,9 +121,9 @@ export function aheadBench({
         !unsuited.includes(source.slice(PROJECT.length + 1)),
     memoryFor: () => 1_000,
     counted: (change) => counted.push(change),
-    compile: async ({ source }, lease, signal) => {
+    compile: async ({ source }, lease, signal, onAbandoned) => {
       const name = source.slice(PROJECT.length + 1)
-      const { ms = 100, end = {} } = compile(name)
+      const { ms = 100, timesOut = false, end = {} } = compile(name)
       atOnce += 1
       mostAtOnce = Math.max(mostAtOnce, atOnce)
       const cancelled = await clock.sleep(ms, signal).then(
@@ -134,6 +135,10 @@ export function aheadBench({
       compiled.push(cancelled ? `${name} called off` : name)
       if (cancelled) return { kind: 'nothing', costMs: ms, again: false }
       const key = sha256(`${name} ahead`) as string as ActionKey
+      if (timesOut) {
+        onAbandoned(key)
+        return { kind: 'nothing', costMs: 0, again: true }
+      }
       return { kind: 'ready', key, cached: false, costMs: ms, diagnostics: new Uint8Array(), ...end } as AheadEnd
     },
   })

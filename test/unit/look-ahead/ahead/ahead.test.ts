@@ -227,3 +227,18 @@ test('a stopped node compiles nothing', async () => {
   await clock.run(100_000)
   assert.equal(compiled.length, 1)
 })
+
+test('a result that a peer finished after the timeout counts as compiled on save, but one that was already cached does not', async () => {
+  const late = new Set(['a.c'])
+  const { clock, ahead, compiled, build, save } = aheadBench({
+    compile: (source) => ({ timesOut: late.delete(source), end: { cached: true } }),
+  })
+  await build(SOURCES, ['all.h'])
+  save('a.c')
+  save('b.c')
+  await clock.run(5_000)
+  assert.deepEqual(compiled.toSorted(), ['a.c', 'a.c', 'b.c'])
+  assert.deepEqual([ahead.hasMade(keyAhead('a.c')), ahead.hasMade(keyAhead('b.c'))], [true, false])
+  await build(['a.c'], ['all.h'], { key: keyAhead('a.c') })
+  assert.equal(ahead.hasMade(keyAhead('a.c')), false)
+})

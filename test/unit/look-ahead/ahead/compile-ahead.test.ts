@@ -19,6 +19,7 @@ async function ahead(
   tree: PackedTree | 'none' = TREE,
   cache: Partial<AgentComponents['cache']> = {},
   clock: Clock = systemClock,
+  cancelled = new AbortController().signal,
 ) {
   const kept: CompileResult[] = []
   const { components, ended } = agentBench({
@@ -50,10 +51,11 @@ async function ahead(
   const { hello } = new FakeLauncher(COMPILE)
   const source = '/home/ada/project/main.c'
   const pastCompile = { id: 1, step: 'main.o', source, toolchain: GCC.id, hello, reads: () => true }
-  const end = await compile(pastCompile, lease, new AbortController().signal)
+  const abandoned: string[] = []
+  const end = await compile(pastCompile, lease, cancelled, (key) => abandoned.push(key))
   assert.ok(released > 0)
   assert.deepEqual(ended, [], 'no build had this compile')
-  return { end, kept, full }
+  return { end, kept, full, abandoned }
 }
 
 test('what a peer made ahead is kept as if a build had asked for it', async () => {
@@ -95,12 +97,30 @@ test('what is known already costs nothing', async () => {
   assert.deepEqual([end.kind, end.kind === 'ready' && end.cached, end.costMs], ['ready', true, 0])
 })
 
+const never: AgentComponents['compileOn'] = (_peer, _request, _shipment, signal) =>
+  new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)))
+
 test('a peer that takes far too long is given up, so that no build waits for it', async () => {
   const clock = new SimClock()
-  const never: AgentComponents['compileOn'] = (_peer, _request, _shipment, signal) =>
-    new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason)))
   const ending = ahead(never, TREE, {}, clock)
   await clock.run(10_000)
   const { end, full } = await ending
   assert.deepEqual([end.kind, end.kind === 'nothing' && end.again, full], ['nothing', true, [PI]])
+})
+
+test('a compile is reported as abandoned if it times out or is cancelled, but not if the peer answers or refuses', async () => {
+  const answered = await ahead(async () => compiled())
+  const refused = await ahead(() => Promise.reject(refusal('busy')))
+  assert.deepEqual([answered.abandoned, refused.abandoned], [[], []])
+  assert.equal(answered.end.kind, 'ready')
+
+  const clock = new SimClock()
+  const cancelling = new AbortController()
+  const timedOut = ahead(never, TREE, {}, clock)
+  const cancelled = ahead(never, TREE, {}, clock, cancelling.signal)
+  await clock.run(100)
+  cancelling.abort(new Error('a file was saved since'))
+  assert.deepEqual((await cancelled).abandoned, [answered.end.key])
+  await clock.run(10_000)
+  assert.deepEqual((await timedOut).abandoned, [answered.end.key])
 })
