@@ -47,13 +47,19 @@ jobs:
         run: node test/runner/check-platform.ts mesh
 
   system:
-    name: System tests
+    name: System tests ${{ matrix.shard }}
     runs-on: ubuntu-24.04
     # They install packages of Debian 12, and make namespaces, mounts and control groups, all as root.
     container:
       image: node:24-bookworm
       options: --privileged --init --cgroupns=host
-    timeout-minutes: 120
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1/3, 2/3, 3/3]
+    env:
+      HG_TEST_SHARD: ${{ matrix.shard }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -71,5 +77,5 @@ jobs:
           apt-get update
           apt-get install --yes iproute2
           chown -R root: "$GITHUB_WORKSPACE"
-      - name: Run all tests
+      - name: Run this machine's share of the tests
         run: HOME=/root .ci/run

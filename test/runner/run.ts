@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -16,11 +16,10 @@ import {
 import { watchInstalledFiles } from './installed-files.ts'
 import { withOwnCpuShare } from './own-cpu-share.ts'
 import { inOwnNetwork, ownNetworkMissing } from './own-network.ts'
+import { inShard, parseShard, rotatedBatches, runBatches } from './schedule.ts'
 import { EXPECTED_SKIPS, type Output, skipsIn, unexpected } from './skips.ts'
-import { SLOW_SUITES } from './slow-suites.ts'
 import { commandsOf, LEVELS, type Level, type LevelCommand, QUICK_LEVELS } from './test-levels.ts'
-import { headingOf, minutesOf, nextIndex, readTimes, saveTimes, type Time, timesIn } from './test-times.ts'
-import { requestedTurn, selectSuites, TURNS } from './turns.ts'
+import { headingOf, minutesOf, readTimes, saveTimes, type Time, timesIn } from './test-times.ts'
 
 /** Commands that run at once. One more than there are cores: tests of whole programs wait for a good part of their time. */
 const AT_ONCE = availableParallelism() + 1
@@ -28,8 +27,6 @@ const AT_ONCE = availableParallelism() + 1
 /** What one test learns and others may use: the compilers of this machine, and the code of modules. */
 const SHARED = mkdtempSync(join(tmpdir(), 'hg-tests-'))
 process.once('exit', () => rmSync(SHARED, { recursive: true, force: true }))
-
-const TURN = RUNS_SLOW_TESTS ? undefined : requestedTurn(process.env)
 
 /** For every command. `test/lab/runner-environment.ts` passes some of them on to the nodes that tests start. */
 const VARIABLES = {
@@ -46,7 +43,6 @@ const VARIABLES = {
   // Nodes of one test must not find each other by chance, nor real ones if the test has no network of its own.
   HG_MDNS: 'off',
   FORCE_COLOR: '0',
-  ...(TURN && { HG_ORACLE_TURN: `${TURN.turn}/${TURNS}` }),
 }
 
 /** The node plans every call that a launcher repeats from a record, and the call fails if the answers differ. */
@@ -77,6 +73,8 @@ interface Result extends Output, Time {
 
 /** CONTRIBUTING.md describes them. */
 const OPTIONS = {
+  'install-only': { type: 'boolean' },
+  'start-within': { type: 'string' },
   plan: { type: 'boolean' },
   'save-times': { type: 'boolean' },
   'save-times-from': { type: 'string' },
@@ -102,9 +100,12 @@ async function main(): Promise<number> {
   const wanted = LEVELS.filter(({ name }) => asked.includes(name))
   const checked = wanted.map((level) => ({ level, obstacle: level.obstacle?.() }))
   const levels = checked.flatMap(({ level, obstacle }) => (obstacle ? [] : level))
-  const { commands, report } = plan(levels)
-  if (report) console.log(report)
-  console.log(`${commands.length} commands, about ${minutesOf(namesOf(commands), TIMES).toFixed(0)} min on two cores`)
+  const startWithinSeconds = Number(options['start-within'] ?? Number.POSITIVE_INFINITY)
+  if (Number.isNaN(startWithinSeconds)) throw new Error('--start-within takes a number of seconds')
+  const batches = batchesOf(levels)
+  const names = namesOf(batches.flat())
+  if (options.plan) console.log(names.join('\n'))
+  console.log(`${names.length} commands, about ${minutesOf(names, TIMES).toFixed(0)} min on two cores`)
   if (options.plan) return 0
   const installing = performance.now()
   const requirements = requirementsOf(levels.map(({ name }) => name))
@@ -115,16 +116,22 @@ async function main(): Promise<number> {
     ...installRequirements(requirements),
   ]
   const installSeconds = secondsSince(installing)
+  if (options['install-only']) {
+    for (const line of describeUnmet(unmet)) console.log(line)
+    return failsRun(unmet, process.env) ? 1 : 0
+  }
   const missing = ownNetworkMissing()
   if (missing) console.error(`warning: tests share this machine's network, with mDNS off: ${missing}`)
   const touched = watchInstalledFiles(levels.every(({ name }) => QUICK_LEVELS.includes(name)) ? [] : INSTALLED)
   const begun = performance.now()
   const results: Result[] = []
-  for (const step of [preparation(levels), commands])
-    results.push(...(await runAll(missing ? step : step.map(isolated))))
+  const runOne = async (command: LevelCommand) => results.push(await run(missing ? command : isolated(command)))
+  for (const command of preparation(levels)) await runOne(command)
+  const isLate = () => secondsSince(0) > startWithinSeconds
+  const leftOut = await runBatches(batches, runOne, { times: TIMES, slots: AT_ONCE, isLate })
   conclude(levels, results, unmet, secondsSince(begun))
   if (requirements.length > 0) console.log(`Downloads and installation took another ${installSeconds.toFixed(1)} s`)
-  if (report) console.log(`\n${report}`)
+  reportLeftOut(namesOf(leftOut))
   if (options['save-times'])
     saveTimes(new Map(results.filter(({ ok }) => ok).map((result) => [result.name, result])), allNames)
   const others = LEVELS.filter((level) => !wanted.includes(level))
@@ -134,6 +141,11 @@ async function main(): Promise<number> {
   const hasOddSkips = reportSkips(results, unmet) && Boolean(process.env['HG_CHECK_SKIPS'])
   if (reportTouched(touched()) || hasOddSkips) return 1
   return results.length > 0 && results.every(({ ok }) => ok) && !failsRun(unmet, process.env) ? 0 : 1
+}
+
+function reportLeftOut(names: readonly string[]): void {
+  const heading = `Left out, because the time for starting them had run out (${names.length}):`
+  console.log(names.length === 0 ? 'No suite of this run was left out.' : ['', heading, ...names].join('\n'))
 }
 
 /** Prints the first of the installed files that were touched. Returns whether there were any. */
@@ -160,12 +172,19 @@ function namesOf(commands: readonly LevelCommand[]): readonly string[] {
   return commands.map(({ name }) => name)
 }
 
-/** The commands of these levels without the slow suites that wait for their turn, and a text that says which those are. */
-function plan(levels: readonly Level[]): { readonly commands: readonly LevelCommand[]; readonly report: string } {
-  const all = commandsOf(levels)
-  if (TURN === undefined) return { commands: all, report: '' }
-  const { leftOut, report } = selectSuites(SLOW_SUITES, namesOf(all), TIMES, TURN)
-  return { commands: all.filter(({ name }) => !leftOut.includes(name)), report }
+/** This machine's commands, in the order in which they run. The quick levels come first, and every shard runs them. */
+function batchesOf(levels: readonly Level[]): readonly (readonly LevelCommand[])[] {
+  const { quick = [], slow = [] } = Object.groupBy(commandsOf(levels), ({ level }) =>
+    QUICK_LEVELS.includes(level.name) ? 'quick' : 'slow',
+  )
+  const own = inShard(slow, TIMES, parseShard(process.env['HG_TEST_SHARD']))
+  // The slow tests have commands that last longer than a batch, so those must start first.
+  return [quick, ...(RUNS_SLOW_TESTS ? [own] : rotatedBatches(own, TIMES, commitCount()))]
+}
+
+/** 0 outside a git checkout. */
+function commitCount(): number {
+  return Number(spawnSync('git', ['rev-list', '--count', 'HEAD'], { encoding: 'utf8' }).stdout ?? 0)
 }
 
 /** What must have ended before any test starts a node. */
@@ -181,24 +200,6 @@ function isolated(command: LevelCommand): LevelCommand {
     return plain && inOwnNetwork(plain)
   }
   return { ...command, argv }
-}
-
-/** Runs several commands at once, in the order that their recorded times suggest. The quick levels come first. */
-async function runAll(commands: readonly LevelCommand[]): Promise<readonly Result[]> {
-  const { quick = [], slow = [] } = Object.groupBy(commands, ({ level }) =>
-    QUICK_LEVELS.includes(level.name) ? 'quick' : 'slow',
-  )
-  const results: Result[] = []
-  const fill = async (slot: number) => {
-    for (const left of [quick, slow]) {
-      while (left.length > 0) {
-        const [next] = left.splice(nextIndex(namesOf(left), TIMES, slot), 1)
-        if (next !== undefined) results.push(await run(next))
-      }
-    }
-  }
-  await Promise.all(Array.from({ length: AT_ONCE }, (_, slot) => fill(slot)))
-  return results
 }
 
 /** Runs a command, and shows what it printed when it has ended: others print meanwhile. */

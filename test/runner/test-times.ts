@@ -55,9 +55,13 @@ export function timesIn(log: string): Times {
   )
 }
 
+export function cpuSecondsOf(name: string, times: Times): number {
+  return (times.get(name) ?? TYPICAL).cpuSeconds
+}
+
 /** How long these commands make a run on two cores. */
 export function minutesOf(names: readonly string[], times: Times): number {
-  return names.reduce((sum, name) => sum + (times.get(name) ?? TYPICAL).cpuSeconds, 0) / CPU_SECONDS_PER_MINUTE
+  return names.reduce((sum, name) => sum + cpuSecondsOf(name, times), 0) / CPU_SECONDS_PER_MINUTE
 }
 
 /**

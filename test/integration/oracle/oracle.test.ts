@@ -13,7 +13,7 @@ import { CHAPTERS } from './chapters.ts'
 import { type OracleMesh, startOracleMesh } from './oracle-mesh.ts'
 import { type OracleRow, oracleTable, type Place } from './oracle-table.ts'
 import { ORACLE_LINKS, ORACLE_PROJECT } from './project.ts'
-import { inThisTurn, reasonToSkip, sampleOf } from './row-selection.ts'
+import { reasonToSkip, sampleOf } from './row-selection.ts'
 
 const WAYS = ['trees', 'text'] as const
 
@@ -58,7 +58,7 @@ for (const way of WAYS) {
     })
     for (const [chapter, rows] of Object.entries(CHAPTERS)) {
       suite(chapter, { concurrency: ROWS_AT_ONCE }, () => {
-        for (const row of sampleOf(EVERY.trees === 1 ? inThisTurn(rows) : rows, EVERY[way])) {
+        for (const row of sampleOf(rows, EVERY[way])) {
           const place = way === 'trees' ? row.place : row.textPlace
           const ending = staysAtOnce(place) ? ', which stays here' : ''
           if (way === 'text' && ending && isDeepStrictEqual(place, row.place)) continue // As before, by the same steps.

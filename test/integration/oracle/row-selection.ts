@@ -15,12 +15,6 @@ export function sampleOf(rows: readonly OracleRow[], step: number): readonly Ora
   return rows.filter(({ after }, index) => after !== undefined || index % step === 0)
 }
 
-/** In CI, the runner names a turn and the number of turns. Each turn runs another part of the rows. */
-export function inThisTurn(rows: readonly OracleRow[]): readonly OracleRow[] {
-  const [turn = 1, turns = 1] = process.env['HG_ORACLE_TURN']?.split('/').map(Number) ?? []
-  return rows.filter((_, index) => index % turns === turn - 1)
-}
-
 export function reasonToSkip({ tool, args, before = Number.POSITIVE_INFINITY, after = 0 }: OracleRow): string | false {
   const version = versions.get(tool)
   if (version === undefined) return `${tool} is not installed`
