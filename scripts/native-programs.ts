@@ -83,7 +83,7 @@ const NATIVE: readonly NativeProgram[] = [
   {
     name: 'observe',
     kind: 'program',
-    sources: (platform) => (platform === 'linux' ? ['src/observer/{observe,tracer,system-calls}.c'] : []),
+    sources: (platform) => (platform === 'linux' ? ['src/observer/{observe,supervisor,tracer,system-calls}.c'] : []),
     without: 'unknown options, Rust programs and crates that load macros are then not cached',
   },
   {

@@ -46,6 +46,7 @@ static struct child children[LAUNCHER_CHILDREN_MAX];
 static int last_step = NO_STEP;
 static int last_step_status;
 static int last_signal;
+static bool adopts_orphans;
 
 int last_child_signal(void) { return last_signal; }
 
@@ -131,6 +132,7 @@ int start_child(const struct run *run) {
   struct child *entry = free_entry();
   if (entry == NULL || child_ended_fd() < 0) return EAGAIN;
   notify_of_suspension(signal_groups);
+  adopt_orphans(true);
   /* A process group lets us kill all its descendants, but a child that uses the terminal must stay in our group. */
   struct child child = {.number = run->number, .has_group = run->out != INHERIT || !isatty(STDIN_FILENO), .pipes = {-1, -1}};
   child.is_last_step = run->out == INHERIT && run->err == INHERIT;
@@ -146,7 +148,6 @@ int start_child(const struct run *run) {
     if (error != 0) close_pipe(&child.pipes[i]);
   }
   if (error != 0) return error;
-  adopt_orphans(true);
   *entry = child;
   if (child.is_last_step) last_step = RUNNING;
   return 0;
@@ -166,11 +167,14 @@ void kill_child(uint32_t number) {
 }
 
 void adopt_orphans(bool yes) {
+  adopts_orphans = yes;
 #ifdef __linux__
   prctl(PR_SET_CHILD_SUBREAPER, yes);
-#else
-  (void)yes;
 #endif
+}
+
+void reap_orphans(void) {
+  while (adopts_orphans && waitpid(-1, NULL, WNOHANG) > 0) continue;
 }
 
 /*
@@ -320,4 +324,5 @@ void kill_children(void) {
     send_signal(child, SIGKILL);
     while (!reap(child, 0, &status, &usage)) continue;
   }
+  reap_orphans();
 }

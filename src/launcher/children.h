@@ -43,6 +43,9 @@ bool report_end(uint32_t number, int status, const struct rusage *usage);
 enum { CHILDREN_POLL_MAX = 1 + 2 * LAUNCHER_CHILDREN_MAX };
 nfds_t poll_children(struct pollfd *fds);
 bool serve_children(void);
+
+/* Reaps the adopted processes that have exited. Call this only while no child runs. */
+void reap_orphans(void);
 #endif
 
 /*

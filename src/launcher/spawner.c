@@ -3,7 +3,6 @@
 #include "spawner.h"
 
 #include <stdlib.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "agent-socket.h"
@@ -49,11 +48,6 @@ static bool handle_commands(void) {
     else if (type != RUN || !handle_run(&fields)) return false;
   }
   return received == FRAME_INCOMPLETE;
-}
-
-/* We adopt what a program leaves running, such as its tracer. Call this only while no program runs. */
-static void reap_orphans(void) {
-  while (waitpid(-1, NULL, WNOHANG) > 0) continue;
 }
 
 void serve_as_spawner(void) {

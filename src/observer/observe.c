@@ -1,5 +1,5 @@
 /*
- * `observe LOG LIBRARY PROGRAM ARG...` becomes PROGRAM, with LIBRARY preloaded unless that is empty. A separate process
+ * `observe LOG LIBRARY PROGRAM ARG...` runs PROGRAM, with LIBRARY preloaded unless that is empty. A separate process
  * records what the program and its descendants ask of the system. If it cannot, the program runs all the same.
  * src/observer/observer-log.ts describes the log.
  */
@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "import-traps.h"
+#include "supervisor.h"
 #include "system-calls.h"
 #include "tracer.h"
 
@@ -35,9 +36,11 @@ static bool close_all_but(int kept) {
 
 static void trace(pid_t program, int channel, const char *path) {
   char byte;
+  pid_t self = getpid();
   setsid(); /* Signals for the build must not stop or end it. */
   signal(SIGXFSZ, SIG_IGN);
-  if (!close_all_but(channel) || read(channel, &byte, 1) != 1) return;
+  prctl(PR_SET_NAME, OWN_TRACER_NAME, 0, 0, 0);
+  if (!close_all_but(channel) || send(channel, &self, sizeof self, MSG_NOSIGNAL) < 0 || read(channel, &byte, 1) != 1) return;
   FILE *log = fopen(path, "wx");
   if (log == NULL || !attach_to(program)) return;
   if (!is_filtered && ptrace(PTRACE_INTERRUPT, program, NULL, NULL) < 0) return;
@@ -45,19 +48,31 @@ static void trace(pid_t program, int channel, const char *path) {
   if (send(channel, "", 1, MSG_NOSIGNAL) == 1) follow(program, log, is_filtered);
 }
 
+static bool await_tracer(int channel) {
+  char byte;
+  pid_t tracer;
+  if (read(channel, &tracer, sizeof tracer) != sizeof tracer) return false;
+  prctl(PR_SET_PTRACER, tracer, 0, 0, 0); /* Yama otherwise lets only ancestors attach. */
+  return send(channel, "", 1, MSG_NOSIGNAL) == 1 && read(channel, &byte, 1) == 1;
+}
+
+/* Returns only in the process that is to become the program, and says whether that is traced. */
 static bool start_tracer(const char *path) {
   int ends[2];
-  char byte;
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0) return false;
-  pid_t program = getpid(), tracer = fork();
+  pid_t program = fork_program();
+  if (program <= 0) {
+    close(ends[1]);
+    return program == 0 && await_tracer(ends[0]);
+  }
+  close(ends[0]);
+  pid_t tracer = fork();
   if (tracer == 0) {
     trace(program, ends[1], path);
     _exit(0);
   }
   close(ends[1]);
-  if (tracer < 0) return false;
-  prctl(PR_SET_PTRACER, tracer, 0, 0, 0); /* Yama otherwise lets only ancestors attach. */
-  return send(ends[0], "", 1, MSG_NOSIGNAL) == 1 && read(ends[0], &byte, 1) == 1;
+  supervise(program, tracer);
 }
 
 static bool preload(const char *library) {

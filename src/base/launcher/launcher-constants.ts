@@ -27,6 +27,8 @@ export const PRELOAD_VARIABLE = 'HG_PRELOAD'
 export const TRAPS_VARIABLE = 'HG_TRAPPED_IMPORTS'
 /** The same for a compiler's plugins, whose names are not known beforehand. */
 export const PLUGIN_TRAPS_VARIABLE = 'HG_TRAPPED_PLUGIN_IMPORTS'
+/** The process name of the observer's tracer, by which a launcher tells it from another program's. */
+export const OWN_TRACER_NAME = 'hg-observer'
 /** Makes the launcher act for this program within a link. */
 export const COMPILER_VARIABLE = 'HG_LINK_COMPILER'
 export const STATE_VARIABLE = 'HG_PROCESS_STATE'
