@@ -121,6 +121,11 @@ export const COMMON_REASONS = {
     brief: 'in another container',
     remedy: 'Start a node inside the container or sandbox that the build runs in.',
   },
+  traced: {
+    why: 'another program, such as strace or proot, traces it and has to see the compiler run',
+    brief: 'under a tracer',
+    remedy: 'If the tracer is only there for debugging, set HG_IGNORE_TRACER=on.',
+  },
   'unknown-compiler': {
     why: 'its compiler could not be identified',
     brief: 'unknown compiler',

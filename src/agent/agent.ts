@@ -57,10 +57,8 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
       )
     launcher.closed.throwIfAborted()
     await launcher.timeSlice?.()
-    const planned = await untilAbandoned(
-      call,
-      dependencies.during(() => tool.plan(call)),
-    )
+    const plan = () => dependencies.during(() => tool.plan(call))
+    const planned = call.hello.isTraced ? tracedCall(components, call) : await untilAbandoned(call, plan())
     const finished = await serve(components, { ...call, timeSlice: undefined }, planned)
     if (finished !== undefined) components.recorder?.served({ call, planned, dependencies, finished })
   } catch (error) {
@@ -71,6 +69,14 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
     ended?.()
     leave()
   }
+}
+
+/** A tracer may record the files that a compiler opens, or show it other ones. So the launcher becomes the compiler. */
+function tracedCall({ describe }: AgentComponents, call: Call): Untouched {
+  const described = describe(call)
+  const reason = described.isCompile ? 'traced' : described.isProbe ? 'configure-test' : 'not-a-compile'
+  // A compile that reads a pipe must not wait for the slot of the one that feeds it.
+  return { ...described, kind: 'untouched', reason, light: !described.isCompile || call.hello.args.includes('-') }
 }
 
 /** Ends a job when its launcher goes away, even if a tool or an executor does not notice that. */
@@ -127,6 +133,7 @@ async function runAndRecord(
 ): Promise<Finished | undefined> {
   const { jobs, privacy, namedPaths } = components
   const outputsEnded = privacy.trackOutputs(call, outputsOf(namedPaths(call.hello.compiler, call.hello.args), planned))
+  const seesOtherFiles = planned.kind === 'untouched' && (planned.reason === 'other-files' || call.hello.isTraced)
   const running = {
     build: call.options.build,
     startedAt: call.began.wallTime,
@@ -136,7 +143,7 @@ async function runAndRecord(
     progress: call.times,
     // An action is private until the privacy executor finds otherwise. A launcher that sees other files may see a
     // marker that the node does not.
-    isPrivate: planned.kind === 'action' || planned.reason === 'other-files' || privacy.ofJob({ call }) !== undefined,
+    isPrivate: planned.kind === 'action' || seesOtherFiles || privacy.ofJob({ call }) !== undefined,
   }
   const onShareable = () => {
     running.isPrivate = false

@@ -1,4 +1,5 @@
 import { isSha256 } from '../base/data/digest.ts'
+import { TRACED_VIEW } from '../base/launcher/launcher-constants.ts'
 import { RECORD_ENTRY, RECORD_FAILURES, type RecordFailure } from '../base/launcher/record-constants.ts'
 import { isNormalPath } from '../base/paths/normal-path.ts'
 import { isProcessPath } from '../base/paths/process-path.ts'
@@ -27,6 +28,7 @@ export function withFacts(sent: LauncherHello): { readonly hello: LauncherHello;
     env,
     ...(hasOffset && { utcOffsetSeconds: Number(offset) }),
     ...(hasRealCwd && { realCwd }),
+    ...(sent.fileView.endsWith(TRACED_VIEW) && { isTraced: true }),
     ...(isSha256(name) && { record: { name, crc: crc === undefined ? undefined : Number(crc), failures } }),
     // Such a path would lead the node to its own directory.
     ...(isProcessPath(sent.cwd) && (hasRealCwd ? { cwd: realCwd } : { fileView: `${sent.fileView} ${sent.cwd}` })),

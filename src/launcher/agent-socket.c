@@ -22,6 +22,7 @@
 #include "received.h"
 #include "signals.h"
 #include "text.h"
+#include "traced.h"
 #include "utc-offset.h"
 
 #ifndef MSG_NOSIGNAL
@@ -245,7 +246,8 @@ static char *record_entry;
 void name_record_in_hello(char *entry) { record_entry = entry; }
 
 static bool send_call(struct bytes *frame, const struct call *call, char *real_folder, char *utc_offset) {
-  if (!put_call(frame, call, stream_flags(~0), file_view())) return false;
+  const char *view = text("%s%s", file_view(), is_traced() ? TRACED_VIEW : "");
+  if (!put_call(frame, call, stream_flags(~0), view)) return false;
   char *facts[] = {terminal_width(), record_entry, real_folder, utc_offset, text("HG_LAUNCHER_PID=%ld", (long)getpid())};
   char *added[sizeof facts / sizeof *facts + 1] = {NULL};
   for (size_t at = 0, count = 0; at < sizeof facts / sizeof *facts; at++)

@@ -10,9 +10,11 @@
 #define EXIT_NOT_RUNNABLE 126
 #define EXIT_NO_FALLBACK 111
 #define GUARD_VARIABLE "HG_LAUNCHER_ACTIVE"
+#define IGNORE_TRACER_VARIABLE "HG_IGNORE_TRACER"
 #define LIBRARY_VARIABLE "HG_WRAPPER_LIBRARY"
 #define LOCAL_SLOTS_EXTRA 1
 #define NODE_STOPPED "the node stopped during the build; compiles ran locally while it was down"
+#define OWN_TRACER_NAME "hg-observer"
 #define PLUGIN_TRAPS_VARIABLE "HG_TRAPPED_PLUGIN_IMPORTS"
 #define PRELOAD_VARIABLE "HG_PRELOAD"
 #define RESTORE_OPTION "--restore-process-state"
@@ -21,6 +23,7 @@
 #define STATE_VARIABLE "HG_PROCESS_STATE"
 #define TABLE_MARK "hg-written-here:"
 #define TABLE_MAX_BYTES 49152
+#define TRACED_VIEW " traced"
 #define TRAPS_VARIABLE "HG_TRAPPED_IMPORTS"
 #define WRAPPER_MARK "hg-stands-in"
 #define LAUNCHER_CHILDREN_MAX 8
@@ -73,7 +76,7 @@
 #define TIMESTAMP_GRANULE_MS 2000
 #endif
 #define ARCHITECTURES {"aarch64", "alpha", "amd64", "arc", "arm", "avr", "bpf", "csky", "hexagon", "hppa", "i386", "i486", "i586", "i686", "ia64", "loongarch", "m68k", "microblaze", "mips", "msp430", "nios2", "or1k", "powerpc", "ppc", "riscv", "s390", "s390x", "sh", "sparc", "thumb", "wasm", "x86_64", "xtensa", NULL}
-#define BUILD_VARIABLES {"HG_REMOTE", "HG_MARKED_BUILD", "HG_MESH_KEY", "HG_PEER", "HG_CACHE_REMOTE_MODE", "HG_HOME", "HG_SOCKET_DIR", "HG_BUILD", "HG_NODE_STARTED", "HG_LAUNCHER_ACTIVE", "HG_CACHE", "HG_VERIFY", "HG_FALLBACK", "HG_COMPATIBLE", "HG_DEBUG_INFO", "HG_ALL_CORES", "HG_VERBOSE", "HG_QUIET", NULL}
+#define BUILD_VARIABLES {"HG_REMOTE", "HG_MARKED_BUILD", "HG_MESH_KEY", "HG_PEER", "HG_CACHE_REMOTE_MODE", "HG_HOME", "HG_SOCKET_DIR", "HG_BUILD", "HG_NODE_STARTED", "HG_LAUNCHER_ACTIVE", "HG_CACHE", "HG_VERIFY", "HG_FALLBACK", "HG_COMPATIBLE", "HG_DEBUG_INFO", "HG_ALL_CORES", "HG_IGNORE_TRACER", "HG_VERBOSE", "HG_QUIET", NULL}
 #define RESTORED_VARIABLE "HG_VARIABLES_RESTORED"
 #define C_COMPILER_NAMES {"cc", "gcc", "c++", "g++", "clang", "clang++", NULL}
 #define OTHER_COMPILER_NAMES {"rustc", "clippy-driver", "nvcc", NULL}

@@ -19,6 +19,7 @@
 #include "shell-changes.h"
 #include "signals.h"
 #include "spawner.h"
+#include "traced.h"
 
 int main(int argc, char **argv) {
   if (argc > 2 && strcmp(argv[1], RESTORE_OPTION) == 0) exec_restored(argv + 2);
@@ -32,10 +33,10 @@ int main(int argc, char **argv) {
   prepare_ending(&call);
   bool is_nested = getenv(GUARD_VARIABLE) != NULL && !call.is_followed;
   if (is_nested || (call.called_path != NULL && !call.is_relative) || !can_print()) exec_compiler();
-  repeat_call(&call);
+  if (!is_traced()) repeat_call(&call);
   bool connected = connect_to_agent();
-  /* hgbuild.js starts a node and runs us again. */
-  if (!connected && call.by_hgbuild && getenv("HG_NODE_STARTED") == NULL) exec_node(argv + 1);
+  /* hgbuild.js starts a node and runs us again. A tracer would wait for that node to exit. */
+  if (!connected && call.by_hgbuild && getenv("HG_NODE_STARTED") == NULL && !is_traced()) exec_node(argv + 1);
   install_signal_handlers(clean_up);
   if (!connected) compile_locally(NO_NODE);
   serve_agent(&call);

@@ -16,6 +16,7 @@ import {
 } from '../base/launcher/launcher-constants.ts'
 import { isOtherTool } from '../base/programs/tool-names.ts'
 import { stateFolder } from '../base/state/state-folder.ts'
+import { isTraced } from '../base/system/traced.ts'
 import { databaseHome } from '../base/system/user-home.ts'
 import { endOf } from './child-processes.ts'
 import { type CompilerFinder, findCompiler } from './find-compiler.ts'
@@ -46,7 +47,7 @@ export async function runLauncher(argv: readonly string[], init: LauncherInit): 
   const isUntouched = guard !== undefined || (call.calledAs !== undefined && isOtherTool(call.tool))
   if (isUntouched) return execProgram([call.calledAs ?? call.compiler, ...call.args], env)
   const socket = await reachAgent(call)
-  if (socket === undefined && call.byHgbuild && call.env['HG_NODE_STARTED'] === undefined) {
+  if (socket === undefined && call.byHgbuild && call.env['HG_NODE_STARTED'] === undefined && !isTraced(env)) {
     return execProgram([...hgbuild, call.tool, ...call.args], call.env) // Starts a node and runs us again.
   }
   const ending =

@@ -4,7 +4,9 @@ import type { Socket } from 'node:net'
 import { isatty } from 'node:tty'
 import type { Clock } from '../base/clock.ts'
 import { fileView } from '../base/files/file-view.ts'
+import { TRACED_VIEW } from '../base/launcher/launcher-constants.ts'
 import { hasDotParts } from '../base/paths/dot-parts.ts'
+import { isTraced } from '../base/system/traced.ts'
 import { AgentFrames, encodeFromLauncher } from '../protocols/launcher-codec.ts'
 import { type FromLauncher, LAUNCHER_PROTOCOL_VERSION } from '../protocols/launcher-messages.ts'
 import { ChildProcesses } from './child-processes.ts'
@@ -135,7 +137,7 @@ function hello({ tool, compiler, calledAs, args, announcesPlace, env }: CompileC
     stdoutIsTerminal: isatty(1),
     announcesPlace,
     umask: process.umask(),
-    fileView: fileView(),
+    fileView: `${fileView()}${isTraced(env) ? TRACED_VIEW : ''}`,
     cwd: workingFolder(env['PWD']),
     tool,
     compiler,

@@ -77,7 +77,7 @@ const HELLO = joined(
   ),
   struct({
     umask: U32,
-    /** The launcher's file system view; see `fileView`. */
+    /** The launcher's file system view; see `fileView`. Under another program's tracer, `TRACED_VIEW` follows it. */
     fileView: STRING,
     cwd: STRING,
     /** The command as invoked, such as `gcc` or `/usr/bin/gcc`. */

@@ -82,7 +82,7 @@ const UNCACHED: Readonly<Record<UncachedReason, Explained>> = {
   },
   'tracing-refused': {
     why: 'it would have to be observed, and tracing is not possible here',
-    remedy: '`hg doctor` checks the observer. A build under a debugger or strace cannot be traced again.',
+    remedy: '`hg doctor` checks the observer.',
   },
   'reports-times': { why: 'it reports how long it took', remedy: 'Ask for that report only when you need it.' },
   'no-room': {

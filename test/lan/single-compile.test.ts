@@ -95,7 +95,7 @@ suite('one compile', { skip: labMissing() }, () => {
   test('with a node running, no compile starts a Node process', { skip: untraceable }, async () => {
     const host = lab.host(1)
     const trace = join(host.folder, 'trace')
-    const strace = ['strace', '-f', '-e', 'trace=execve', '-o', trace]
+    const strace = ['env', 'HG_IGNORE_TRACER=on', 'strace', '-f', '-e', 'trace=execve', '-o', trace]
     const result = await host.run([...strace, 'hgbuild', 'cc', '-c', 'empty.c'])
     assert.equal(result.exitCode, 0, describeResult(result))
     const started = readFileSync(trace, 'utf8')

@@ -41,6 +41,7 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   nft: ['nftables', ['lan']],
   meson: ['meson', BOTH],
   '/usr/bin/python3-config': ['python3-dev', BOTH],
+  proot: ['proot', INTEGRATION],
   gdb: ['gdb', INTEGRATION],
   lldb: ['lldb', INTEGRATION],
   scons: ['scons', ['lan']],

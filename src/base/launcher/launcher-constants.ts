@@ -29,6 +29,10 @@ export const TRAPS_VARIABLE = 'HG_TRAPPED_IMPORTS'
 export const PLUGIN_TRAPS_VARIABLE = 'HG_TRAPPED_PLUGIN_IMPORTS'
 /** The process name of the observer's tracer, by which a launcher tells it from another program's. */
 export const OWN_TRACER_NAME = 'hg-observer'
+/** Has a build use the mesh and the cache although another program traces it. */
+export const IGNORE_TRACER_VARIABLE = 'HG_IGNORE_TRACER'
+/** Ends the file view of a traced launcher. Older nodes then compare its files with theirs, as for a container. */
+export const TRACED_VIEW = ' traced'
 /** Makes the launcher act for this program within a link. */
 export const COMPILER_VARIABLE = 'HG_LINK_COMPILER'
 export const STATE_VARIABLE = 'HG_PROCESS_STATE'

@@ -2,7 +2,9 @@ import { type Clock, nextTurn } from '../../base/clock.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { allowsRemote, isOff, unclearRemote } from '../../base/data/switches.ts'
 import { messageOf } from '../../base/errors.ts'
+import { IGNORE_TRACER_VARIABLE } from '../../base/launcher/launcher-constants.ts'
 import type { Random } from '../../base/random.ts'
+import { isTraced } from '../../base/system/traced.ts'
 import { whyInvalid } from '../../cache/remote/storage-choice.ts'
 import { markedBuildVariables } from '../../execution/privacy/marker.ts'
 import { hasLostSettings, LOST_SETTINGS } from '../../execution/privacy/sudo.ts'
@@ -145,13 +147,9 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   if (call.elsewhere !== undefined) await requirePeerForTarget(components, call.elsewhere, node)
   if (call.tools !== undefined) report(`building with ${formatAssignments(call.tools)}`)
   if (node.kind === 'none') {
-    if (isOff(env.HG_FALLBACK))
-      throw new CommandError(EXIT.noNode, `no node could be started: ${node.why}`, 'see `hg doctor`')
-    report(
-      node.late
-        ? `compiling locally until the node responds: ${node.why}`
-        : `compiling locally because no node could be started: ${node.why}`,
-    )
+    const why = obstacle === UNDER_TRACER ? obstacle : `no node could be started: ${node.why}`
+    if (isOff(env.HG_FALLBACK)) throw new CommandError(EXIT.noNode, why, 'see `hg doctor`')
+    report(node.late ? `compiling locally until the node responds: ${node.why}` : `compiling locally because ${why}`)
   } else if (env.HG_VERBOSE !== undefined) {
     report(
       `node ${node.status.name}, ${counted(node.status.peers, 'other machine')}, ${counted(node.status.meshSlots, 'slot')} in the mesh`,
@@ -199,8 +197,12 @@ function commandHint(typed: readonly string[]): string {
   return HG_COMMANDS.includes(typed[0] ?? '') ? `  hint: did you mean \`hg ${typed.join(' ')}\`?\n` : ''
 }
 
+/** A node that starts under a tracer keeps it from ending, and one outside it would look ahead in vain. */
+const UNDER_TRACER = `the build runs under a tracer, such as strace or proot; ${IGNORE_TRACER_VARIABLE}=on overrides this`
+
 function whyNoNode({ launcher, env, stateDirectory }: HgbuildInit): string | undefined {
   if (launcher === undefined) return 'the launcher is not built'
+  if (isTraced(env)) return UNDER_TRACER
   return hasLostSettings((name) => env[name]) ? LOST_SETTINGS : newerDirectoryFormat(stateDirectory)
 }
 

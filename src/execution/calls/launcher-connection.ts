@@ -12,6 +12,8 @@ export type LauncherHello = Extract<FromLauncher, { type: 'hello' }> & {
   readonly realCwd?: string | undefined
   /** How far the launcher's local time is ahead of UTC. Undefined if it does not know, and for launchers up to 0.6.0. */
   readonly utcOffsetSeconds?: number | undefined
+  /** Set if another program, such as strace or proot, traces the launcher. */
+  readonly isTraced?: boolean | undefined
   /** Set if the launcher can repeat hits. */
   readonly record?: NamedRecord | undefined
 }

@@ -109,7 +109,10 @@ suite('in an open mesh, a compile with an unlisted option', { skip }, () => {
   })
 
   test('says so if it cannot be traced', () =>
-    project().expect(`gcc ${UNLISTED} -c a.c`, 'tracing-refused', { prefix: ['strace', '-f', '-o', '/dev/null'] }))
+    project().expect(`gcc ${UNLISTED} -c a.c`, 'tracing-refused', {
+      prefix: ['strace', '-f', '-o', '/dev/null'],
+      env: { HG_IGNORE_TRACER: 'on' },
+    }))
 
   /** gcc reaches its plugin through a specs file, as it does Fedora's annobin. */
   for (const command of ['gcc -specs=plugin.specs -Isecond -c a.c', 'clang -fplugin=./plugin.so -Isecond -c a.c']) {

@@ -36,7 +36,9 @@ test('a launcher checks the known headers of a new call, and no edit passes that
   await run(`hgbuild ${compile()}`)
   await flushNodes(folder)
 
-  const checked = await run(`strace -f -o out/trace -e trace=%%stat hgbuild ${compile()}; grep -c late/h out/trace`)
+  const checked = await run(
+    `HG_IGNORE_TRACER=on strace -f -o out/trace -e trace=%%stat hgbuild ${compile()}; grep -c late/h out/trace`,
+  )
   const { cached, repeated } = await folder.stats()
   assert.deepEqual({ checked: Number(checked), cached, repeated }, { checked: HEADERS, cached: 1, repeated: 0 })
 

@@ -300,7 +300,7 @@ suite('the cache for Rust', { skip }, () => {
 
   test('under another tracer, where nothing can be observed, only libraries without macros are cached', async () => {
     const project = workspace().crate('lib', 'mod a; pub use a::value;').crate('top', PRINTS, 'lib')
-    const traced = 'strace -f -qq -e trace=none -o /dev/null hgbuild'
+    const traced = 'env HG_IGNORE_TRACER=on strace -f -qq -e trace=none -o /dev/null hgbuild'
     await project.write('lib/src/a.rs', 'pub fn value() -> u32 { 1 }').expectAlike(
       [LOCAL, 'cache'].map((lib) => ({ lib, top: 'unobserved' })),
       undefined,

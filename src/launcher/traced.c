@@ -1,0 +1,41 @@
+#include "platform.h"
+
+#include "traced.h"
+
+#ifdef __linux__
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "constants.h"
+#include "text.h"
+
+/* The start of a file in /proc, or "" if that is not mounted. Valid until the next call. */
+static const char *start_of(const char *path) {
+  static char start[512];
+  int fd = open(path, O_RDONLY | O_CLOEXEC);
+  ssize_t length = fd < 0 ? 0 : read(fd, start, sizeof start - 1);
+  if (fd >= 0) close(fd);
+  start[length < 0 ? 0 : length] = '\0';
+  return start;
+}
+
+static bool find_tracer(void) {
+  static const char LABEL[] = "\nTracerPid:";
+  const char *ignores = getenv(IGNORE_TRACER_VARIABLE);
+  if (ignores != NULL && *ignores != '\0' && !is_off(ignores)) return false;
+  const char *line = strstr(start_of("/proc/self/status"), LABEL);
+  long tracer = line == NULL ? 0 : atol(line + strlen(LABEL));
+  return tracer != 0 && strcmp(start_of(text("/proc/%ld/comm", tracer)), OWN_TRACER_NAME "\n") != 0;
+}
+
+bool is_traced(void) {
+  static int known = -1;
+  if (known < 0) known = find_tracer();
+  return known;
+}
+#else
+/* A debugger on macOS does not follow a build's children, and nothing there changes their paths through ptrace. */
+bool is_traced(void) { return false; }
+#endif

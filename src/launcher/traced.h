@@ -1,0 +1,13 @@
+/*
+ * A tracer such as strace or proot may record the files that a compiler opens, or show it other ones. So the compiler has to
+ * run in the traced process. Mirrored in src/base/system/traced.ts.
+ */
+#ifndef HG_TRACED_H
+#define HG_TRACED_H
+
+#include <stdbool.h>
+
+/* Whether a program other than our observer traces this process, unless the user has us ignore that. */
+bool is_traced(void);
+
+#endif
