@@ -7,6 +7,7 @@ import { WRAPPED_BUILD_SYSTEMS } from '../src/base/programs/build-systems.ts'
 import { ARCHITECTURES } from '../src/base/programs/compiler-name.ts'
 import { DEFAULT_TOOL } from '../src/base/programs/tool-names.ts'
 import * as messages from '../src/protocols/launcher-messages.ts'
+import { SCAN_DEPS } from '../src/toolchain/compiler-names.ts'
 import { FAMILIES } from '../src/tools/cc/families/families.ts'
 import { TOOLS } from '../src/tools/registry.ts'
 
@@ -40,6 +41,10 @@ function constants(): string {
     RESTORED_VARIABLE,
     C_COMPILER_NAMES: TOOLS[DEFAULT_TOOL].programs.names,
     OTHER_COMPILER_NAMES: others.flatMap(({ programs }) => programs.names),
+    ANALYZER_NAMES: [
+      SCAN_DEPS,
+      ...Object.values(TOOLS).flatMap(({ programs }) => (programs.isCompiler ? [] : programs.names)),
+    ],
     WRAPPED_BUILD_TOOL_NAMES: [
       ...WRAPPED_BUILD_SYSTEMS,
       ...others.flatMap(({ programs }) => programs.startedBy.filter((name) => !name.endsWith('*'))),

@@ -54,7 +54,8 @@ const NATIVE: readonly NativeProgram[] = [
   {
     name: 'preload.so',
     kind: 'library',
-    sources: (platform) => (platform === 'linux' ? ['src/launcher/preload/*.c', 'src/launcher/compiler-name.c'] : []),
+    sources: (platform) =>
+      platform === 'linux' ? ['src/launcher/preload/*.c', 'src/launcher/{compiler-name,program-file,scratch}.c'] : [],
     without: 'compilers that a build calls by their own path then run locally',
   },
   {

@@ -12,6 +12,7 @@
 #include "follow/follow.h"
 #include "hgbuild-args.h"
 #include "process-state.h"
+#include "restore-preload.h"
 #include "text.h"
 #include "user-path.h"
 #include "wrapper-record.h"
@@ -95,25 +96,50 @@ static void restore_path(void) {
   if (path != NULL) setenv("PATH", path, 1);
 }
 
-/* Returns false if the build has no preload library, so that only PATH leads to the wrappers. */
-static bool restore_preload(void) {
-  const char *library = getenv(PRELOAD_VARIABLE), *others = getenv("LD_PRELOAD");
-  if (library == NULL || access(library, R_OK) < 0) return false;
-  if (others != NULL && strstr(others, library) != NULL) return true;
-  return setenv("LD_PRELOAD", others == NULL ? library : text("%s:%s", others, library), 1) == 0;
+static _Noreturn void exec_or_fail(const char *program, char **argv) {
+  execvp(program, argv);
+  fatal(errno == ENOENT ? EXIT_NOT_FOUND : EXIT_NOT_RUNNABLE, NULL, "cannot run %s: %s", program, strerror(errno));
 }
 
-/* Build tools record what they find in PATH, so their wrappers hide the other wrappers, and preload the library instead. */
+/* Whether argv[0] is the started path, its last component, or the real path that it mirrors. */
+static bool is_usual_name(const char *called_as, const char *started) {
+  size_t length = strlen(called_as), whole = strlen(started);
+  if (strcmp(called_as, started) == 0 || strcmp(called_as, base_name(started)) == 0) return true;
+  return called_as[0] == '/' && length < whole && strcmp(started + whole - length, called_as) == 0;
+}
+
+/* The program that this process stands for, going by the file that was started. NULL if that is no wrapper. */
+static char *started_program(void) {
+  const char *started = started_path(), *name = base_name(started);
+  char *wrapped = wrapped_compiler(started, name);
+  return wrapped == NULL && looks_like_compiler(name) ? find_compiler(started) : wrapped;
+}
+
+void exec_if_renamed(char **argv) {
+  if (argv[0] == NULL || is_hgbuild(started_path()) || is_usual_name(argv[0], started_path())) return;
+  char *program = started_program();
+  if (program == NULL) return;
+  bool is_path = strchr(argv[0], '/') != NULL;
+  if (is_path ? is_same_program(argv[0], program) : looks_like_compiler(program) && !depends_on_name(program, argv[0])) return;
+  if (!is_wrapped_build_tool(program) || restore_preload(program)) restore_path();
+  exec_or_fail(program, argv);
+}
+
+/*
+ * Only compiles go to the node. Build tools record what they find in PATH, so their wrappers hide the other wrappers, and
+ * preload the library instead. Any other wrapper stands for a program that may search PATH for its own name.
+ */
 static struct call read_wrapped(char **argv) {
   struct call call = compile_with(argv, false);
   bool is_cmake = strcmp(base_name(call.compiler), "cmake") == 0;
-  if (!is_cmake && !is_wrapped_build_tool(call.compiler)) return call;
-  bool hides_wrappers = restore_preload() || is_cmake;
+  bool is_build_tool = is_cmake || is_wrapped_build_tool(call.compiler);
+  bool is_compile = is_served(call.compiler) || is_served(call.tool);
+  if (!is_build_tool && (is_compile || wrapped_compiler(started_path(), base_name(call.tool)) == NULL)) return call;
+  bool hides_wrappers = !is_build_tool || restore_preload(call.compiler) || is_cmake;
   if (hides_wrappers) restore_path();
   /* make prints a bare name as it is, in `$(MAKE)`. */
   if (is_cmake || !hides_wrappers || strchr(argv[0], '/') != NULL) argv[0] = call.compiler;
-  execvp(call.compiler, argv);
-  fatal(errno == ENOENT ? EXIT_NOT_FOUND : EXIT_NOT_RUNNABLE, NULL, "cannot run %s: %s", call.compiler, strerror(errno));
+  exec_or_fail(call.compiler, argv);
 }
 
 /* A variable's value, from one of the options before `command` or from the environment; NULL if it is not set. */

@@ -23,6 +23,12 @@ struct call {
   bool is_relative;
 };
 
+/*
+ * Runs the program that a wrapper stands for, untouched, if the caller has passed an argv[0] of its own. Drivers derive
+ * their mode and their directories from that name. Returns in all other cases.
+ */
+void exec_if_renamed(char **argv);
+
 /* The arguments of `hgbuild` if they describe a build rather than a single compile; otherwise NULL. */
 char **build_arguments(char **argv);
 

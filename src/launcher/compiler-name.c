@@ -52,6 +52,13 @@ bool is_workspace_wrapper(char *const *argv) {
 
 bool looks_like_compiler(const char *arg) { return find_driver(base_name(arg)) != NULL || is_other_compiler(arg); }
 
+bool is_served(const char *path) {
+  static const char *const NAMES[] = ANALYZER_NAMES;
+  size_t length = name_length(base_name(path));
+  while (length > 0 && strchr("-0123456789.", base_name(path)[length - 1]) != NULL) length--;
+  return looks_like_compiler(path) || is_among(NAMES, base_name(path), length);
+}
+
 /* An architecture may have a version or a byte order: armv7a, mipsel. */
 static bool starts_with_architecture(const char *name) {
   static const char *const NAMES[] = ARCHITECTURES;

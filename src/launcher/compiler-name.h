@@ -7,6 +7,9 @@
 /* Whether this is a compiler's name: gcc, aarch64-linux-gnu-g++-12, /usr/bin/clang-14, gcc.exe. */
 bool looks_like_compiler(const char *arg);
 
+/* Whether the node serves calls of this program: a compiler, or a tool such as clang-tidy. */
+bool is_served(const char *path);
+
 /* Whether it is a build tool whose wrapper preloads our library, such as cargo. */
 bool is_wrapped_build_tool(const char *path);
 

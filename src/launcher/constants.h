@@ -12,6 +12,7 @@
 #define GUARD_VARIABLE "HG_LAUNCHER_ACTIVE"
 #define IGNORE_TRACER_VARIABLE "HG_IGNORE_TRACER"
 #define LIBRARY_VARIABLE "HG_WRAPPER_LIBRARY"
+#define LOADER_FILE "loader"
 #define LOCAL_SLOTS_EXTRA 1
 #define NODE_STOPPED "the node stopped during the build; compiles ran locally while it was down"
 #define OWN_TRACER_NAME "hg-observer"
@@ -80,6 +81,7 @@
 #define RESTORED_VARIABLE "HG_VARIABLES_RESTORED"
 #define C_COMPILER_NAMES {"cc", "gcc", "c++", "g++", "clang", "clang++", NULL}
 #define OTHER_COMPILER_NAMES {"rustc", "clippy-driver", "nvcc", NULL}
+#define ANALYZER_NAMES {"clang-scan-deps", "clang-tidy", NULL}
 #define WRAPPED_BUILD_TOOL_NAMES {"make", "gmake", "ninja", "meson", "cargo", "rustup", NULL}
 #define DRIVER_MARKERS {"executing gcc version", "Clang Integrated Assembler", NULL}
 enum launcher_frame { HELLO = 1, QUERY = 2, EXITED = 3, OUTPUT = 4, FAILED = 5, BUILD = 6, GAVE_UP = 7, STATS = 8 };

@@ -4,15 +4,13 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#ifdef __linux__
-#include <sys/auxv.h>
-#endif
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "compiler-name.h"
 #include "constants.h"
 #include "text.h"
+#include "user-path.h"
 #include "wrapper-record.h"
 
 /* Whether the file is this executable: a manual link to the launcher, which has no wrapper record. */
@@ -100,17 +98,16 @@ int why_not_runnable(const char *program) {
  * outside a wrapper directory, and when another wrapper is looking for the next compiler.
  */
 static char *find_started(void) {
-#ifdef __linux__
-  const char *started_as = (const char *)getauxval(AT_EXECFN);
   struct stat file;
-  char *real = started_as == NULL || getenv(GUARD_VARIABLE) != NULL ? NULL : linked_compiler(started_as);
-  if (real != NULL && looks_like_compiler(real) && is_program(real, &file)) return real;
-#endif
-  return NULL;
+  char *real = getenv(GUARD_VARIABLE) != NULL ? NULL : linked_compiler(started_path());
+  return real != NULL && looks_like_compiler(real) && is_program(real, &file) ? real : NULL;
 }
 
 char *find_compiler(const char *called_as) {
   const char *name = base_name(called_as);
+  bool is_removed = is_in_removed_mirror(getenv("PATH"), name == called_as ? started_path() : called_as);
+  char *next = is_removed ? search_path(name, true) : NULL;
+  if (next != NULL) return next;
   char *wrapped = name == called_as ? find_started() : NULL;
   if (wrapped != NULL) return wrapped;
   if (name != called_as) {
@@ -122,6 +119,12 @@ char *find_compiler(const char *called_as) {
   }
   char *found = search_path(name, true);
   return found == NULL ? wrapped : found;
+}
+
+bool is_same_program(const char *called_as, const char *program) {
+  struct stat file;
+  char *wrapped = wrapped_compiler(called_as, base_name(called_as));
+  return stat(program, &file) == 0 && same_file(wrapped == NULL ? called_as : wrapped, &file);
 }
 
 char *find_fallback_compiler(const char *called_as) {

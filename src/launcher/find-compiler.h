@@ -6,6 +6,7 @@
  * - Called by its path, it follows the link `.real-NAME` beside it.
  * - If a build has linked or copied it, it follows the links back to a name with a `.real-NAME`, or reads the end of its
  *   own file: NUL-terminated paths, their length (u32), and a marker (wrapper-record.c).
+ * - If a program has taken the compiler's directory out of PATH, it takes the next compiler of its name (user-path.h).
  * - As `nice -n 0 COMPILER …`, which `hgbuild` puts into CMake's build trees, it wraps that compiler. For other
  *   arguments it becomes the real `nice` (call.c).
  */
@@ -17,6 +18,9 @@
 
 /* The absolute path of the program that `called_as` would run without hgbuild, or NULL. */
 char *find_compiler(const char *called_as);
+
+/* Whether the path `called_as` leads to `program`, or to a wrapper of it. */
+bool is_same_program(const char *called_as, const char *program);
 
 /*
  * The fallback when PATH has no real compiler, as under tools that restrict PATH to links of their own. Returns the

@@ -1,6 +1,6 @@
 import { posix, win32 } from 'node:path'
 import { DEFAULT_PATH, GUARD_VARIABLE } from '../base/launcher/launcher-constants.ts'
-import { type PathContext, pathWithoutMirrors } from '../base/launcher/path-mirrors.ts'
+import { isRemovedMirror, type PathContext, pathWithoutMirrors } from '../base/launcher/path-mirrors.ts'
 import { isAnyCompilerName } from '../base/programs/compiler-name.ts'
 
 /** The system access that the compiler search needs. */
@@ -59,7 +59,8 @@ export function findCompiler(
   }
   // A wrapper in the recursion guard found us while searching PATH for the next compiler; do not return to it.
   const isGuarded = wrapped !== undefined && guardedCompilers(finder).has(finder.identify(wrapped))
-  return wrapped !== undefined && !isGuarded ? wrapped : (searchPath(finder, name, ownFolder) ?? wrapped)
+  const isRemoved = isRemovedMirror(absoluteFolder, finder.env['PATH'] ?? finder.env['Path'] ?? '', finder)
+  return wrapped !== undefined && !isGuarded && !isRemoved ? wrapped : (searchPath(finder, name, ownFolder) ?? wrapped)
 }
 
 /** Follows the `.real-gcc` link next to a wrapper named `gcc`. */

@@ -22,6 +22,7 @@
 #include "traced.h"
 
 int main(int argc, char **argv) {
+  exec_if_renamed(argv);
   if (argc > 2 && strcmp(argv[1], RESTORE_OPTION) == 0) exec_restored(argv + 2);
   if (argc == 3 && strcmp(argv[1], SHELL_CHANGES_OPTION) == 0) print_shell_changes(argv[2]);
   if (argc == 2 && strcmp(argv[1], SPAWNER_OPTION) == 0) serve_as_spawner();

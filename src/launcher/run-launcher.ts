@@ -19,7 +19,7 @@ import { stateFolder } from '../base/state/state-folder.ts'
 import { isTraced } from '../base/system/traced.ts'
 import { databaseHome } from '../base/system/user-home.ts'
 import { endOf } from './child-processes.ts'
-import { type CompilerFinder, findCompiler } from './find-compiler.ts'
+import { type CompilerFinder, findCompiler, looksLikeCompiler } from './find-compiler.ts'
 import { printAll } from './held-prints.ts'
 import { machineSlots, takeLocalSlot } from './local-slot.ts'
 import { type CompileCall, readCall } from './read-call.ts'
@@ -43,8 +43,10 @@ export async function runLauncher(argv: readonly string[], init: LauncherInit): 
   const { call } = parsed
   const guard = call.env[GUARD_VARIABLE]
   const env = { ...call.env, [GUARD_VARIABLE]: guard ? `${guard}:${call.compiler}` : call.compiler }
+  // Some programs beside a compiler have wrappers too (src/cli/wrappers/mirror.ts).
+  const isServed = [call.tool, call.compiler].some((name) => looksLikeCompiler(name) || isOtherTool(name))
   // Only C compilers can be served by a relative path.
-  const isUntouched = guard !== undefined || (call.calledAs !== undefined && isOtherTool(call.tool))
+  const isUntouched = guard !== undefined || !isServed || (call.calledAs !== undefined && isOtherTool(call.tool))
   if (isUntouched) return execProgram([call.calledAs ?? call.compiler, ...call.args], env)
   const socket = await reachAgent(call)
   if (socket === undefined && call.byHgbuild && call.env['HG_NODE_STARTED'] === undefined && !isTraced(env)) {

@@ -68,23 +68,45 @@ static const char *next_entry(const char *path) {
   return delimiter == NULL ? NULL : delimiter + 1;
 }
 
-/* Whether `directory` is in `earlier`, or is the first entry of `later` other than a mirror. Either may be NULL. */
-static bool is_redundant(const char *directory, const char *earlier, const char *later) {
-  const char *wanted = normalized(directory);
+static bool is_same_directory(const char *one, const char *other) { return compare_paths(normalized(one), normalized(other)) == 0; }
+
+static bool is_listed(const char *directory, const char *path) {
+  while (path != NULL && !is_same_directory(first_entry(path), directory)) path = next_entry(path);
+  return path != NULL;
+}
+
+/* Whether `directory` is the first entry of `later` other than a mirror. */
+static bool comes_next(const char *directory, const char *later) {
   while (later != NULL && mirrored_directory(first_entry(later)) != NULL) later = next_entry(later);
-  if (later != NULL && compare_paths(normalized(first_entry(later)), wanted) == 0) return true;
-  for (; earlier != NULL; earlier = next_entry(earlier)) {
-    if (compare_paths(normalized(first_entry(earlier)), wanted) == 0) return true;
+  return later != NULL && is_same_directory(first_entry(later), directory);
+}
+
+/*
+ * Whether a program has removed this mirror's real directory from `path`. The sign of that is another mirror of the same
+ * tree that still precedes its directory. A PATH that a build has made from a wrapper's location has no such pair.
+ */
+static bool was_removed(const char *mirror, const char *path) {
+  if (is_listed(mirrored_directory(mirror), path)) return false;
+  size_t tree_length = (size_t)(below_tree(mirror) - mirror);
+  for (; path != NULL; path = next_entry(path)) {
+    char *real = strncmp(path, mirror, tree_length) == 0 ? mirrored_directory(first_entry(path)) : NULL;
+    if (real != NULL && comes_next(real, next_entry(path))) return true;
   }
   return false;
+}
+
+bool is_in_removed_mirror(const char *path, const char *wrapper) {
+  if (path == NULL || below_tree(path) == NULL || base_name(wrapper) == wrapper) return false;
+  char *mirror = text("%.*s", (int)(base_name(wrapper) - wrapper - 1), wrapper);
+  return mirrored_directory(mirror) != NULL && was_removed(mirror, path) && is_listed(mirror, path);
 }
 
 char *without_wrappers(const char *path) {
   if (path == NULL || below_tree(path) == NULL) return NULL;
   char *kept = NULL;
-  for (; path != NULL; path = next_entry(path)) {
-    char *entry = first_entry(path), *real = mirrored_directory(entry), *earlier = kept;
-    if (real != NULL && is_redundant(real, earlier, next_entry(path))) continue;
+  for (const char *rest = path; rest != NULL; rest = next_entry(rest)) {
+    char *entry = first_entry(rest), *real = mirrored_directory(entry), *earlier = kept;
+    if (real != NULL && (comes_next(real, next_entry(rest)) || is_listed(real, earlier) || was_removed(entry, path))) continue;
     kept = text("%s%s%s", earlier == NULL ? "" : earlier, earlier == NULL ? "" : DELIMITER, real == NULL ? entry : real);
     free(earlier);
   }

@@ -25,18 +25,21 @@ char *absolute(char *path) {
 }
 
 #ifdef __APPLE__
-const char *own_path(void) {
+const char *started_path(void) {
   static char path[PATH_MAX];
   uint32_t size = sizeof path;
   return _NSGetExecutablePath(path, &size) == 0 ? path : "";
 }
+
+const char *own_path(void) { return started_path(); }
 #else
-const char *own_path(void) {
-  /* /proc/self/exe stays valid while a rebuild replaces the file, but a chroot may have no /proc. */
-  if (access("/proc/self/exe", F_OK) == 0) return "/proc/self/exe";
+const char *started_path(void) {
   const char *path = (const char *)getauxval(AT_EXECFN);
   return path == NULL ? "" : path;
 }
+
+/* /proc/self/exe stays valid while a rebuild replaces the file, but a chroot may have no /proc. */
+const char *own_path(void) { return access("/proc/self/exe", F_OK) == 0 ? "/proc/self/exe" : started_path(); }
 #endif
 
 /* The absolute target of a symlink; NULL if `link` is not one. */

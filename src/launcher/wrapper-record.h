@@ -16,6 +16,9 @@ char *wrapped_compiler(const char *path, const char *name);
 /* The path of this executable. */
 const char *own_path(void);
 
+/* The path that this program was started by, which argv[0] need not show. Not on Windows. */
+const char *started_path(void);
+
 /* Resolves a relative path against the working directory. */
 char *absolute(char *path);
 

@@ -21,9 +21,12 @@ export function isCxxDriver(tool: string): boolean {
   return CXX_DRIVERS.has(plainName(tool))
 }
 
-/** Whether a program is clang's scanner for module dependencies. */
+/** clang's scanner for module dependencies. */
+export const SCAN_DEPS = 'clang-scan-deps'
+const SCAN_DEPS_PATH = new RegExp(`(?:^|/)${SCAN_DEPS}(?:-[\\d.]+)?$`)
+
 export function isScanDeps(tool: string): boolean {
-  return /(?:^|\/)clang-scan-deps(?:-[\d.]+)?$/.test(tool)
+  return SCAN_DEPS_PATH.test(tool)
 }
 
 /** Strips the directory, target, version and extension: `/usr/bin/aarch64-linux-gnu-g++-12.exe` becomes `g++`. */

@@ -23,6 +23,8 @@ export const CALL_VARIABLE = 'HG_WRAPPER_CALL'
 export const LIBRARY_VARIABLE = 'HG_WRAPPER_LIBRARY'
 /** The path of a build's preload library, for the wrappers of build tools. */
 export const PRELOAD_VARIABLE = 'HG_PRELOAD'
+/** The file beside that library that describes its dynamic loader. */
+export const LOADER_FILE = 'loader'
 /** For the observer: the file names of macros and the names of the imports to trap, each between slashes. */
 export const TRAPS_VARIABLE = 'HG_TRAPPED_IMPORTS'
 /** The same for a compiler's plugins, whose names are not known beforehand. */

@@ -9,7 +9,7 @@ import { configFile, meshKeyFile } from '../nodes/settings-files.ts'
 import { packageFolder } from '../package-folder.ts'
 import type { Environment, RoutedBuild } from '../wrappers/build-environment.ts'
 import { namedCompilers } from '../wrappers/build-environment.ts'
-import { buildTools } from '../wrappers/build-tools.ts'
+import { buildTools, SHELL, shellLoader } from '../wrappers/build-tools.ts'
 import { isOneCompile, isWrappedName } from '../wrappers/compiler-commands.ts'
 import { compilersInPath, findProgram } from '../wrappers/programs-in-path.ts'
 import { parseHgbuild } from './hgbuild-options.ts'
@@ -101,6 +101,7 @@ export function describeBuild(started: StartedBuild): KnownBuild | undefined {
     found,
     ...folders,
     ...buildTools(path),
+    shellLoader() ?? SHELL,
     ...compilers,
     ...named,
   ]

@@ -26,7 +26,7 @@ import { compilerAt, compilersToWrap } from './compilers-in-path.ts'
 import { compilersRoot, compilersRoots } from './compilers-root.ts'
 import { mirrorDataFiles } from './data-files.ts'
 import { type LauncherProgram, nodeLauncherScript } from './launcher-program.ts'
-import { isDirectory, linkSurroundings, siblingsIn } from './mirror.ts'
+import { isDirectory, linkSurroundings, shadowingSiblings, siblingsIn } from './mirror.ts'
 import { type Preload, preloadLibrary } from './preload.ts'
 import { findProgram, isProgram, pathWithout } from './programs-in-path.ts'
 import { setTime, stampOf, WrapperFiles } from './wrapper-files.ts'
@@ -83,10 +83,13 @@ export class CompilersFolder {
       ...this.#buildToolsIn(others, withPreload ? WRAPPED_BUILD_TOOLS : []),
     ])
     const nice = withNice ? findProgram('nice', others) : undefined
+    const led = new Set([...wrapped.keys()].map((program) => dirname(program)))
+    for (const file of shadowingSiblings(led, others)) {
+      if (!wrapped.has(file) && compilerAt(file, this.#ownFile()) === file) wrapped.set(file, [file])
+    }
     const folder = this.#fill('path', wrapped, nice === undefined ? [] : [['nice', [nice]]])
     this.#install(join(folder, 'hgbuild'), [], [])
     for (const root of compilersRoots(this.#stateDirectory)) this.#refresh(root, folder)
-    const led = new Set([...wrapped.keys()].map((program) => dirname(program)))
     const entries = others.split(delimiter).flatMap((entry) => {
       const hasWrappers = entry !== '' && led.delete(resolve(entry))
       return hasWrappers ? [join(folder, nameBelow(resolve(entry))), entry] : [entry]

@@ -1,10 +1,12 @@
 import { readdirSync, realpathSync, statSync, symlinkSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path'
 import { ifThere } from '../../base/files/if-there.ts'
 import { programName } from '../../base/programs/program-name.ts'
+import { isScanDeps } from '../../toolchain/compiler-names.ts'
 import { isOtherProgram } from '../cc/compiler-programs.ts'
 import { isBuildTool } from './build-tools.ts'
-import { targetPrefix } from './compiler-commands.ts'
+import { isWrappedName, targetPrefix } from './compiler-commands.ts'
+import { isProgram } from './programs-in-path.ts'
 
 /** A directory of wrappers, and the real directory that it mirrors. */
 export interface Mirror {
@@ -48,6 +50,27 @@ export function siblingsIn(folder: string): readonly string[] {
   const prefixes = [...new Set(compilers.flatMap((name) => targetPrefix(name) ?? []))]
   const isTool = (name: string) => TOOLCHAIN_TOOL.test(name) || prefixes.some((prefix) => name.startsWith(prefix))
   return names.filter((name) => isTool(programName(name)))
+}
+
+/**
+ * The mirrored programs in these directories that hide another of their name in `path`. Such a program may be a shim that
+ * looks for the other one, and a symlink in the mirror would lead it back to itself. So each needs a wrapper, which
+ * starts it with the user's PATH. On Windows, all mirrored programs have one.
+ */
+export function shadowingSiblings(folders: ReadonlySet<string>, path: string): readonly string[] {
+  if (process.platform === 'win32') return []
+  const entries = path.split(delimiter).filter(isAbsolute)
+  const real = (file: string) => ifThere(() => realpathSync.native(file))
+  return [...folders].flatMap((folder) => {
+    const later = entries.slice(entries.findIndex((entry) => resolve(entry) === folder) + 1)
+    const others = later.filter((entry) => real(entry) !== real(folder))
+    const isShadowing = (name: string, file: string) =>
+      others.some((other) => isProgram(join(other, name)) && real(join(other, name)) !== real(file))
+    return siblingsIn(folder).flatMap((name) => {
+      const file = join(folder, name)
+      return !isWrappedName(name) && !isScanDeps(name) && isShadowing(name, file) && isProgram(file) ? file : []
+    })
+  })
 }
 
 /**

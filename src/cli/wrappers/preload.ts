@@ -6,7 +6,7 @@ import { sha256 } from '../../base/data/digest.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { inodeOf } from '../../base/files/inodes.ts'
 import { makeFolder } from '../../base/files/make-folder.ts'
-import { TABLE_MARK, TABLE_MAX_BYTES } from '../../base/launcher/launcher-constants.ts'
+import { LOADER_FILE, TABLE_MARK, TABLE_MAX_BYTES } from '../../base/launcher/launcher-constants.ts'
 import type { Random } from '../../base/random.ts'
 import { BUILD_TOOL_NAMES, foldersOf, preloadableTools, SHELL, shellLoader } from './build-tools.ts'
 import { isShellSafe } from './compilers-root.ts'
@@ -54,16 +54,19 @@ export function preloadLibrary(
     ...byEveryPath(wrappers, path),
     ...[...mirrors].map(([entry, mirror]) => [`:${entry}`, mirror] as const),
   ])
-  const stamp = sha256([stampOf([library, ...tools]), ...tools, compilers].join('\0'))
+  const loader = shellLoader()
+  if (loader === undefined) return undefined
+  const stamp = sha256([stampOf([library, loader, ...tools]), ...tools, compilers].join('\0'))
   const folder = join(root, `preload-${stamp.slice(0, STAMP_DIGITS)}`)
   const file = join(folder, 'hybridgrid.so')
   const toolsFile = join(folder, 'tools')
   if (!isShellSafe(file)) return undefined
   if (!existsSync(toolsFile)) {
     const preloadable = preloadableTools(tools)
+    const loaderRecord = `${identityOf(loader)} ${loader}`
     const toolRule = listed([
       ['=tools', `|${BUILD_TOOL_NAMES}|`],
-      ['=loader', shellLoader() ?? ''],
+      ['=loader', loaderRecord],
     ])
     const copy = copyWith(
       library,
@@ -73,11 +76,12 @@ export function preloadLibrary(
     makeFolder(folder, 0o700)
     const write = (target: string, contents: Buffer | string) => {
       const temporary = join(folder, `.${random.hex(6)}`)
-      writeFileSync(temporary, contents)
+      writeFileSync(temporary, contents, { mode: 0o700 }) // `is_loadable` asks whether the library is executable.
       renameSync(temporary, target)
     }
     write(file, copy)
     if (!isLoaded(file)) return undefined
+    write(join(folder, LOADER_FILE), loaderRecord)
     write(toolsFile, preloadable.join('\0'))
   }
   const now = clock.wallTime() / 1000
@@ -85,7 +89,7 @@ export function preloadLibrary(
   return { library: file, tools: new Set(readFileSync(toolsFile, 'utf8').split('\0')) }
 }
 
-/** Mirrored in programs.c. */
+/** Mirrored in program-file.c. */
 function identityOf(tool: string): string {
   const { ino, size, mtimeMs } = statSync(tool, { bigint: true })
   return `${inodeOf(ino)} ${size} ${mtimeMs / 1000n}`

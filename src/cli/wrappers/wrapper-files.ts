@@ -170,10 +170,10 @@ export function setTime(file: string, compilers: readonly string[]): void {
   if (time !== undefined) utimesSync(file, time, time)
 }
 
-/** A new machine's first build waits for this. So large programs such as cmake get a checksum that is ten times as fast. */
+/** A new machine's first build waits for this. So only compilers get a digest, and programs that no cache knows are not read. */
 function contentOf(file: string): string {
-  const bytes = ifThere(() => readFileSync(file))
-  if (bytes === undefined) return stampOf([file]) // It may be executable but not readable.
+  const bytes = isWrappedName(file) ? ifThere(() => readFileSync(file)) : undefined
+  if (bytes === undefined) return stampOf([file]) // A compiler too may be executable but not readable.
   return isCompilerName(file) ? sha256(bytes) : `${bytes.length} ${crc32(bytes)}`
 }
 

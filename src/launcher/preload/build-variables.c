@@ -1,5 +1,6 @@
 #include "build-variables.h"
 
+#include <limits.h>
 #include <stdbool.h>
 #include <string.h>
 #include <unistd.h>

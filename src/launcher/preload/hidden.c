@@ -36,36 +36,32 @@ void hide_library(void) {
   memmove(own, rest, strlen(rest) + 1);
 }
 
-void prepare_preload_env(struct preload_env *preload_env, char *const *env) {
+struct preload_size measure_preload_env(char *const *env) {
+  static const struct preload_size NONE = {0, 0};
   size_t count = 0;
   char *libraries = NULL;
-  preload_env->count = 0;
   for (; env != NULL && env[count] != NULL; count++) {
-    if (count == VARIABLES_MAX) return;
+    if (count == VARIABLES_MAX) return NONE;
     if (strncmp(env[count], NAME, NAME_BYTES) != 0) continue;
-    if (libraries != NULL) return; /* Set twice, so it is unclear which applies. */
+    if (libraries != NULL) return NONE; /* Set twice, so it is unclear which applies. */
     libraries = env[count] + NAME_BYTES;
   }
-  size_t length = libraries == NULL ? 0 : strlen(libraries);
-  size_t own = strlen(own_path());
-  if (libraries != NULL && find_own(libraries) != NULL) return; /* Already listed. */
-  if (length >= PRELOAD_MAX || own >= PATH_MAX || access(own_path(), R_OK) < 0) return;
-  char *end = mempcpy(preload_env->preload, NAME, NAME_BYTES);
-  if (libraries != NULL) {
-    end = mempcpy(end, libraries, length);
-    *end++ = ':';
-  }
-  memcpy(end, own_path(), own + 1);
-  preload_env->count = count + 1 + (libraries == NULL);
+  if (libraries != NULL && find_own(libraries) != NULL) return NONE; /* Already listed. */
+  size_t before = libraries == NULL ? 0 : strlen(libraries) + strlen(":");
+  return (struct preload_size){count + 1 + (libraries == NULL), NAME_BYTES + before + strlen(own_path()) + 1};
 }
 
-void copy_preload_env(struct preload_env *preload_env, char *const *env, char **copy) {
-  bool is_set = false;
+void copy_preload_env(char *const *env, char *preload, char **copy) {
+  char *end = NULL;
   for (; env != NULL && *env != NULL; env++) {
     bool is_preload = strncmp(*env, NAME, NAME_BYTES) == 0;
-    *copy++ = is_preload ? preload_env->preload : *env;
-    is_set = is_set || is_preload;
+    if (is_preload) end = stpcpy(stpcpy(preload, *env), ":");
+    *copy++ = is_preload ? preload : *env;
   }
-  if (!is_set) *copy++ = preload_env->preload;
+  if (end == NULL) {
+    end = stpcpy(preload, NAME);
+    *copy++ = preload;
+  }
+  strcpy(end, own_path());
   *copy = NULL;
 }

@@ -7,30 +7,20 @@
 
 #include "../platform.h"
 
-#include <limits.h>
-
-enum {
-  /* More than any real build has. Above this, a tool starts without this library. */
-  VARIABLES_MAX = 8192,
-  /* The maximum length of the user's own LD_PRELOAD. */
-  PRELOAD_MAX = 4096
-};
+/* More than any real build has. Above this, a tool starts without this library. */
+enum { VARIABLES_MAX = 8192 };
 
 /* Removes this library from LD_PRELOAD. */
 void hide_library(void);
 
-/*
- * Storage for an environment that preloads this library again. It lives on the stack because a `vfork` child cannot
- * allocate.
- */
-struct preload_env {
-  char preload[sizeof "LD_PRELOAD=" + PRELOAD_MAX + PATH_MAX];
-  size_t count; /* Entries needed, including the final NULL; 0 if the library cannot be added. */
+/* What an environment needs to preload this library again. */
+struct preload_size {
+  size_t count; /* Entries, including the final NULL; 0 if the library cannot be added. */
+  size_t bytes; /* For the new `LD_PRELOAD=` entry. */
 };
 
-/* Computes the new LD_PRELOAD and the size of the new environment. */
-void prepare_preload_env(struct preload_env *preload_env, char *const *env);
-/* Copies `env` with the new LD_PRELOAD. */
-void copy_preload_env(struct preload_env *preload_env, char *const *env, char **copy);
+struct preload_size measure_preload_env(char *const *env);
+/* Copies `env` with the new LD_PRELOAD, which is written to `preload`. */
+void copy_preload_env(char *const *env, char *preload, char **copy);
 
 #endif

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "../compiler-name.h"
+#include "../scratch.h"
 #include "build-variables.h"
 #include "hidden.h"
 #include "programs.h"
@@ -54,7 +55,7 @@ static int start_as(const struct start *start, const char *file, char *const *en
   return spawn(start->pid, file, start->actions, start->attributes, start->argv, env);
 }
 
-/* The longest PATH and the most arguments that are copied to the stack. */
+/* The longest PATH and the most arguments that are copied. */
 enum { PATH_VARIABLE_MAX_BYTES = 32 * 1024, ARGS_MAX = 8192 };
 
 /* Starts a program that runs without this library. It finds the wrappers in PATH. */
@@ -65,9 +66,10 @@ static int start_other(const struct start *start, const char *file, char *const 
   }
   size_t size = at == SIZE_MAX ? 0 : add_wrappers(env[at], NULL);
   if (size == 0 || size > PATH_VARIABLE_MAX_BYTES || count > VARIABLES_MAX) return start_as(start, file, env);
-  char path[size], *changed[count + 1];
+  SCRATCH(char, path, size);
+  SCRATCH(char *, changed, count + 1);
   add_wrappers(env[at], path);
-  memcpy(changed, env, sizeof changed);
+  memcpy(changed, env, (count + 1) * sizeof *env);
   changed[at] = path;
   return start_as(start, file, changed);
 }
@@ -76,17 +78,17 @@ static int start_other(const struct start *start, const char *file, char *const 
 static int start_in_build(const struct start *start, const char *file, char *const *env, enum recipient recipient) {
   size_t count = add_build_variables(env, recipient, NULL);
   if (count == 0) return start_as(start, file, env);
-  char *copy[count];
+  SCRATCH(char *, copy, count);
   add_build_variables(env, recipient, copy);
   return start_as(start, file, copy);
 }
 
 static int start_tool(const struct start *start, const char *file, char *const *env) {
-  struct preload_env preload_env;
-  prepare_preload_env(&preload_env, env);
-  if (preload_env.count == 0) return start_as(start, file, env);
-  char *copy[preload_env.count];
-  copy_preload_env(&preload_env, env, copy);
+  struct preload_size size = measure_preload_env(env);
+  if (size.count == 0) return start_as(start, file, env);
+  SCRATCH(char, preload, size.bytes);
+  SCRATCH(char *, copy, size.count);
+  copy_preload_env(env, preload, copy);
   return start_in_build(start, file, copy, FOR_TOOL);
 }
 
@@ -96,8 +98,8 @@ static int start_launcher(struct start start, const char *compiler, char *const 
   size_t count = 0;
   while (start.argv[count] != NULL) count++;
   if (launcher == NULL || count > ARGS_MAX) return -1;
-  char *argv[count + 1];
-  memcpy(argv, start.argv, sizeof argv);
+  SCRATCH(char *, argv, count + 1);
+  memcpy(argv, start.argv, (count + 1) * sizeof *argv);
   argv[0] = (char *)compiler;
   start.argv = argv;
   return start_in_build(&start, launcher, env, FOR_WRAPPER);
@@ -105,8 +107,9 @@ static int start_launcher(struct start start, const char *compiler, char *const 
 
 static int start_routed(const struct start *start, const char *file, char *const *env) {
   int error = errno;
-  char buffer[PATH_MAX];
-  const char *path = start->is_searched ? find_program(buffer, file, getenv("PATH")) : file;
+  const char *folders = start->is_searched ? getenv("PATH") : NULL;
+  SCRATCH(char, buffer, search_bytes(file, folders));
+  const char *path = start->is_searched ? find_program(buffer, file, folders) : file;
   struct route route = route_of(path);
   errno = error;
   /* As a compiler's launcher, hgbuild passes on exactly the environment that it was started with. */
@@ -124,8 +127,8 @@ static int start_routed(const struct start *start, const char *file, char *const
 static int start_sccache(struct start start, const char *file, const char *compiler, char *const *env) {
   size_t count = 0;
   while (start.argv[count] != NULL) count++;
-  char *argv[count + 1];
-  memcpy(argv, start.argv, sizeof argv);
+  SCRATCH(char *, argv, count + 1);
+  memcpy(argv, start.argv, (count + 1) * sizeof *argv);
   argv[1] = (char *)compiler;
   start.argv = argv;
   return start_routed(&start, file, env);
@@ -134,6 +137,10 @@ static int start_sccache(struct start start, const char *file, const char *compi
 static int start(const struct start *start, const char *file, char *const *env) {
   if (is_bazel(file)) return start_as(start, file, env);
   int error = errno;
+  if (!can_intercept()) {
+    errno = error;
+    return is_hgbuild(file) ? start_in_build(start, file, env, FOR_WRAPPER) : start_as(start, file, env);
+  }
   const char *compiler = wrapper_for_sccache(file, start->argv);
   if (compiler != NULL && start_sccache(*start, file, compiler, env) == 0) return 0;
   errno = error;

@@ -1,31 +1,16 @@
 #include "programs.h"
 
-#include <fcntl.h>
-#include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "../program-file.h"
 #include "../text.h"
-#include "program-file.h"
 #include "table.h"
 
 const char *base_name(const char *path) {
   const char *slash = strrchr(path, '/');
   return slash == NULL ? path : slash + 1;
-}
-
-/*
- * Whether `path` is still the build tool recorded as `INODE SIZE MTIME`. A build may replace it with a program that
- * rejects this library, such as one linked with AddressSanitizer.
- */
-static bool is_recorded_tool(const char *path, const char *record) {
-  struct stat file;
-  if (record == NULL || *record == '/' || stat(path, &file) < 0) return false;
-  char *rest;
-  return strtoull(record, &rest, 10) == file.st_ino && strtoll(rest, &rest, 10) == file.st_size &&
-         strtoll(rest, NULL, 10) == file.st_mtime;
 }
 
 /* Whether a name, less a version as in `python3.12`, is that of a build tool. */
@@ -47,24 +32,20 @@ static bool is_tool_name(const char *name) {
 static bool is_tool(const char *path) {
   struct stat file;
   if (!is_tool_name(base_name(path))) return false;
-  if (is_recorded_tool(path, table_lookup(path))) return true;
+  /* A build may replace a tool with a program that rejects this library, such as one linked with AddressSanitizer. */
+  if (is_recorded_file(path, table_lookup(path))) return true;
   bool is_installed = path[0] == '/' || (lstat(path, &file) == 0 && S_ISLNK(file.st_mode));
   return is_installed && can_preload(path, table_lookup("=loader"));
 }
 
 /* Whether a script's first line names a build tool. */
 static bool is_tool_script(const char *path) {
-  char line[PATH_MAX];
-  int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-  if (fd < 0) return false;
-  ssize_t length = read(fd, line, sizeof line - 1);
-  close(fd);
-  if (length < 2 || line[0] != '#' || line[1] != '!') return false;
-  line[length] = '\0';
-  char *interpreter = line + 2 + strspn(line + 2, " \t");
-  interpreter[strcspn(interpreter, " \t\r\n")] = '\0';
-  return is_tool(interpreter);
+  char line[SHEBANG_MAX_BYTES];
+  const char *interpreter = interpreter_of(line, path);
+  return interpreter != NULL && is_tool(interpreter);
 }
+
+bool can_intercept(void) { return is_loadable(own_path(), table_lookup("=loader")); }
 
 struct route route_of(const char *path) {
   if (path == NULL) return (struct route){NULL, false};
@@ -73,22 +54,23 @@ struct route route_of(const char *path) {
   return (struct route){NULL, is_tool(path) || is_tool_script(path)};
 }
 
-/* Joins a directory and a name. Returns false if the result exceeds PATH_MAX. */
-static bool join(char path[PATH_MAX], const char *folder, size_t length, const char *name) {
-  size_t rest = strlen(name) + 1;
-  if (length == 0) folder = ".", length = 1;
-  if (length + 1 + rest > PATH_MAX) return false;
-  memcpy(path, folder, length);
-  path[length] = '/';
-  memcpy(path + length + 1, name, rest);
-  return true;
+size_t search_bytes(const char *file, const char *folders) {
+  if (file == NULL || folders == NULL) return 1;
+  size_t longest = 1;
+  for (size_t length; *folders != '\0'; folders += length + (folders[length] != '\0')) {
+    length = strcspn(folders, ":");
+    if (length > longest) longest = length;
+  }
+  return longest + 1 + strlen(file) + 1;
 }
 
-const char *find_program(char buffer[PATH_MAX], const char *file, const char *folders) {
+const char *find_program(char *buffer, const char *file, const char *folders) {
   if (file == NULL || strchr(file, '/') != NULL) return file;
   while (folders != NULL) {
     size_t length = strcspn(folders, ":");
-    if (join(buffer, folders, length, file) && access(buffer, X_OK) == 0) return buffer;
+    char *end = length == 0 ? stpcpy(buffer, ".") : mempcpy(buffer, folders, length);
+    strcpy(stpcpy(end, "/"), file);
+    if (access(buffer, X_OK) == 0) return buffer;
     folders = folders[length] == '\0' ? NULL : folders + length + 1;
   }
   return NULL;

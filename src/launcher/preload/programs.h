@@ -4,8 +4,6 @@
 
 #include "../platform.h"
 
-#include <limits.h>
-
 /* Marks a function that replaces the C library's. */
 #define REPLACES __attribute__((visibility("default")))
 
@@ -16,8 +14,17 @@ struct route {
   bool is_tool;
 };
 
+/*
+ * Whether the programs that this process starts can load this library. They cannot after a change of root or user, and
+ * then they get nothing of ours: the wrappers stand for the compilers outside.
+ */
+bool can_intercept(void);
+
+/* The size of the buffer that `find_program` needs. */
+size_t search_bytes(const char *file, const char *folders);
+
 /* `file` if it has a slash, or else its first match in the PATH `folders`, stored in `buffer`. NULL if there is none. */
-const char *find_program(char buffer[PATH_MAX], const char *file, const char *folders);
+const char *find_program(char *buffer, const char *file, const char *folders);
 
 /* Classifies the program at `path`, which may be NULL. */
 struct route route_of(const char *path);

@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "programs.h"
 #include "table.h"
@@ -19,7 +18,7 @@ enum { COMMAND_MAX_BYTES = 128 * 1024 };
 /* Returns a new command that runs `command` in a shell with this library loaded, or NULL if that is not possible. */
 static char *in_loaded_shell(const char *command) {
   static const char BEFORE[] = "LD_PRELOAD=${LD_PRELOAD+$LD_PRELOAD:}", SHELL[] = " exec /bin/sh -c -- '", AFTER[] = "' sh";
-  if (command == NULL || !route_of("/bin/sh").is_tool || access(own_path(), R_OK) < 0) return NULL;
+  if (command == NULL || !can_intercept() || !route_of("/bin/sh").is_tool) return NULL;
   char *wrapped = malloc(sizeof BEFORE + strlen(own_path()) + sizeof SHELL + 4 * strlen(command) + sizeof AFTER);
   if (wrapped == NULL) return NULL;
   char *end = stpcpy(stpcpy(stpcpy(wrapped, BEFORE), own_path()), SHELL);

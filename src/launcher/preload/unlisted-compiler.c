@@ -1,11 +1,13 @@
 #include "unlisted-compiler.h"
 
+#include <limits.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "../compiler-name.h"
-#include "program-file.h"
+#include "../program-file.h"
+#include "../scratch.h"
 #include "programs.h"
 
 static const char *value_of(char *const *env, const char *prefix) {
@@ -17,17 +19,18 @@ static const char *value_of(char *const *env, const char *prefix) {
 
 /* A driver finds its files through argv[0]. */
 static bool finds_itself(const char *path, const char *called_as, char *const *env) {
-  char buffer[PATH_MAX];
-  const char *found = find_program(buffer, called_as, value_of(env, "PATH="));
+  const char *folders = value_of(env, "PATH=");
+  SCRATCH(char, buffer, search_bytes(called_as, folders));
+  const char *found = find_program(buffer, called_as, folders);
   return found != NULL && strcmp(found, path) == 0;
 }
 
 /* Whether the driver makes a relative path absolute as the launcher does. clang prefers PWD, which may contain links. */
 static bool has_same_cwd(enum driver driver, char *const *env) {
-  char cwd[PATH_MAX];
+  SCRATCH(char, cwd, PATH_MAX);
   struct stat named, real;
   const char *pwd = value_of(env, "PWD=");
-  if (getcwd(cwd, sizeof cwd) == NULL || stat(cwd, &real) < 0) return false;
+  if (getcwd(cwd, PATH_MAX) == NULL || stat(cwd, &real) < 0) return false;
   if (driver != CLANG_DRIVER || pwd == NULL || strcmp(pwd, cwd) == 0 || stat(pwd, &named) < 0) return true;
   return named.st_ino != real.st_ino || named.st_dev != real.st_dev;
 }

@@ -1,8 +1,8 @@
 #include "wrapper-path.h"
 
-#include <limits.h>
 #include <string.h>
 
+#include "../scratch.h"
 #include "table.h"
 
 static size_t append(char *out, size_t at, const char *bytes, size_t count) {
@@ -12,9 +12,9 @@ static size_t append(char *out, size_t at, const char *bytes, size_t count) {
 
 /* In the table, a leading colon distinguishes directories from programs. */
 static const char *wrappers_of(const char *entry, size_t length) {
-  char key[PATH_MAX] = ":";
-  if (length + 2 > sizeof key) return NULL;
-  memcpy(key + 1, entry, length);
+  SCRATCH(char, key, length + 2);
+  key[0] = ':';
+  *(char *)mempcpy(key + 1, entry, length) = '\0';
   return table_lookup(key);
 }
 

@@ -8,6 +8,7 @@
 
 #include "../constants.h"
 #include "../text.h"
+#include "../user-path.h"
 #include "../wire.h"
 #include "../wrapper-record.h"
 #include "short-names.h"
@@ -121,8 +122,9 @@ static char *search_path(const char *name, bool skips_wrappers) {
     char *candidate = text("%.*s\\%s.exe", (int)length, path, name);
     if (length > 0 && is_program(candidate)) {
       char *compiler = skips_wrappers ? wrapped_compiler(candidate, name) : NULL;
+      bool is_removed = compiler != NULL && is_in_removed_mirror(variable("PATH"), candidate);
       if (compiler == NULL) compiler = absolute(candidate);
-      bool fits = !skips_wrappers || (is_program(compiler) && !same_name(compiler, own_path()));
+      bool fits = !skips_wrappers || (!is_removed && is_program(compiler) && !same_name(compiler, own_path()));
       if (fits && !(skips_wrappers && in_recursion_guard(compiler))) return compiler;
       if (fits && guarded == NULL) guarded = compiler;
     }
@@ -147,7 +149,8 @@ int why_not_runnable(const char *program) {
 /* A wrapper can be called by any path, so its record identifies the compiler. */
 char *find_fallback_compiler(const char *called_as) {
   char *wrapped = wrapped_compiler(own_path(), called_as);
-  char *next = wrapped == NULL || in_recursion_guard(wrapped) ? search_path(plain_name(called_as), true) : NULL;
+  bool wants_next = wrapped == NULL || in_recursion_guard(wrapped) || is_in_removed_mirror(variable("PATH"), own_path());
+  char *next = wants_next ? search_path(plain_name(called_as), true) : NULL;
   return next == NULL ? wrapped : next;
 }
 

@@ -13,3 +13,17 @@ test('on Windows, a mirror is replaced by its directory on a drive or a network 
     assert.equal(pathWithoutMirrors(path, { platform: 'win32', cwd: 'C:\\work' }), expected)
   }
 })
+
+test('a mirror disappears with its directory if a shim has removed that from PATH', () => {
+  const tree = '/state-compilers/path-0123abcd'
+  for (const [path, expected] of [
+    [`${tree}/shims:${tree}/usr/bin:/usr/bin`, '/usr/bin'],
+    // These were made from the location of a wrapper.
+    [`${tree}/sdk:/usr/bin`, '/sdk:/usr/bin'],
+    [`${tree}/sdk:${tree}/usr/bin`, '/sdk:/usr/bin'],
+    [`/state-compilers/path-ffffffff/sdk:${tree}/usr/bin:/usr/bin`, '/sdk:/usr/bin'],
+    [`${tree}/sdk:${tree}/usr/bin:/usr/bin:${tree}/sdk:/sdk`, '/sdk:/usr/bin:/sdk'],
+  ] as const) {
+    assert.equal(pathWithoutMirrors(path, { platform: 'linux', cwd: '/project' }), expected)
+  }
+})

@@ -1,15 +1,19 @@
 #include "program-file.h"
 
+#ifdef __linux__
+
 #include <fcntl.h>
 #include <limits.h>
 #include <link.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../constants.h"
+#include "constants.h"
+#include "scratch.h"
 
-/* The header of this library, which the linker provides. */
+/* The header of this program or library, which the linker provides. */
 extern const ElfW(Ehdr) __ehdr_start __attribute__((visibility("hidden")));
 
 /* Chunks overlap by more than the longest text that is searched for. Linked programs have about 40 sections. */
@@ -18,35 +22,38 @@ enum { CHUNK_BYTES = 16 * 1024, OVERLAP_BYTES = 32, SECTIONS_MAX = 256 };
 struct program {
   int fd;
   ElfW(Ehdr) header;
-  char loader[PATH_MAX]; /* Empty for a static program. */
 };
 
 static bool read_at(const struct program *program, size_t at, void *bytes, size_t count) {
   return pread(program->fd, bytes, count, (off_t)at) == (ssize_t)count;
 }
 
-/* Returns false unless the program can start on this machine. */
-static bool read_headers(struct program *program) {
+static bool has_loader(const struct program *program, const ElfW(Phdr) *segment, const char *wanted) {
+  if (segment->p_filesz >= PATH_MAX) return false;
+  SCRATCH(char, loader, segment->p_filesz + 1);
+  loader[segment->p_filesz] = '\0';
+  if (!read_at(program, segment->p_offset, loader, segment->p_filesz)) return false;
+  return wanted == NULL ? access(loader, X_OK) == 0 : strcmp(loader, wanted) == 0;
+}
+
+/* Returns false unless the program can start on this machine, with `loader` if that is not NULL. */
+static bool read_headers(struct program *program, const char *loader) {
   ElfW(Ehdr) *header = &program->header;
   if (!read_at(program, 0, header, sizeof *header) || memcmp(header->e_ident, __ehdr_start.e_ident, EI_VERSION) != 0) return false;
   if (header->e_machine != __ehdr_start.e_machine || header->e_shnum > SECTIONS_MAX) return false;
-  program->loader[0] = '\0';
   for (size_t i = 0; i < header->e_phnum; i++) {
     ElfW(Phdr) segment;
     if (!read_at(program, header->e_phoff + i * sizeof segment, &segment, sizeof segment)) return false;
-    if (segment.p_type != PT_INTERP) continue;
-    if (segment.p_filesz >= PATH_MAX || !read_at(program, segment.p_offset, program->loader, segment.p_filesz)) return false;
-    program->loader[segment.p_filesz] = '\0';
-    return access(program->loader, X_OK) == 0;
+    if (segment.p_type == PT_INTERP) return has_loader(program, &segment, loader);
   }
-  return true;
+  return loader == NULL;
 }
 
-static bool open_program(struct program *program, const char *path) {
+static bool open_program(struct program *program, const char *path, const char *loader) {
   struct stat file;
   if (stat(path, &file) < 0 || !S_ISREG(file.st_mode) || (file.st_mode & (S_ISUID | S_ISGID)) != 0) return false;
   if (access(path, X_OK) < 0 || (program->fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)) < 0) return false;
-  if (read_headers(program)) return true;
+  if (read_headers(program, loader)) return true;
   close(program->fd);
   return false;
 }
@@ -68,7 +75,7 @@ static bool find_section(const struct program *program, const char *name, ElfW(S
 
 /* One of the NULL-terminated `texts` that a section contains, or NULL. */
 static const char *find_text(const struct program *program, const ElfW(Shdr) *section, const char *const *texts) {
-  char chunk[CHUNK_BYTES];
+  SCRATCH(char, chunk, CHUNK_BYTES);
   for (size_t at = 0; at < section->sh_size; at += CHUNK_BYTES - OVERLAP_BYTES) {
     size_t count = section->sh_size - at < CHUNK_BYTES ? section->sh_size - at : CHUNK_BYTES;
     if (!read_at(program, section->sh_offset + at, chunk, count)) break;
@@ -83,7 +90,7 @@ enum driver driver_in(const char *path) {
   static const char *const MARKERS[] = DRIVER_MARKERS;
   struct program program;
   ElfW(Shdr) section;
-  if (!open_program(&program, path)) return UNSUITABLE;
+  if (!open_program(&program, path, NULL)) return UNSUITABLE;
   enum driver driver = UNSUITABLE;
   if (!find_section(&program, "__llvm_prf_cnts", &section) && find_section(&program, ".rodata", &section)) {
     const char *marker = find_text(&program, &section, MARKERS);
@@ -93,13 +100,41 @@ enum driver driver_in(const char *path) {
   return driver;
 }
 
+const char *interpreter_of(char line[SHEBANG_MAX_BYTES], const char *path) {
+  int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+  if (fd < 0) return NULL;
+  ssize_t length = read(fd, line, SHEBANG_MAX_BYTES - 1);
+  close(fd);
+  if (length < 2 || line[0] != '#' || line[1] != '!') return NULL;
+  line[length] = '\0';
+  char *interpreter = line + 2 + strspn(line + 2, " \t");
+  interpreter[strcspn(interpreter, " \t\r\n")] = '\0';
+  return interpreter;
+}
+
+bool is_recorded_file(const char *path, const char *record) {
+  struct stat file;
+  if (record == NULL || *record == '/' || stat(path, &file) < 0) return false;
+  char *rest;
+  return strtoull(record, &rest, 10) == file.st_ino && strtoll(rest, &rest, 10) == file.st_size &&
+         strtoll(rest, NULL, 10) == file.st_mtime;
+}
+
+static const char *path_in(const char *loader) { return loader == NULL ? NULL : strchr(loader, '/'); }
+
+/* X_OK fails on a file system that is mounted with `noexec`, where the loader would print an error. */
+bool is_loadable(const char *library, const char *loader) {
+  return path_in(loader) != NULL && access(library, R_OK | X_OK) == 0 && is_recorded_file(path_in(loader), loader);
+}
+
 bool can_preload(const char *path, const char *loader) {
   static const char *const SANITIZERS[] = {"san.so", "libclang_rt.", "san_init", NULL};
   struct program program;
   ElfW(Shdr) names;
-  if (loader == NULL || !open_program(&program, path)) return false;
-  bool can = strcmp(program.loader, loader) == 0 && find_section(&program, ".dynstr", &names) &&
-             find_text(&program, &names, SANITIZERS) == NULL;
+  if (path_in(loader) == NULL || !open_program(&program, path, path_in(loader))) return false;
+  bool can = find_section(&program, ".dynstr", &names) && find_text(&program, &names, SANITIZERS) == NULL;
   close(program.fd);
   return can;
 }
+
+#endif

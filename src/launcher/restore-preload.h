@@ -1,0 +1,10 @@
+/* Brings a build's preload library back after a program that ran without it, such as a task runner written in Go. */
+#ifndef HG_RESTORE_PRELOAD_H
+#define HG_RESTORE_PRELOAD_H
+
+#include "platform.h"
+
+/* Adds the library to LD_PRELOAD if this build tool can load it. Returns false if the tool still needs the wrappers in PATH. */
+bool restore_preload(const char *tool);
+
+#endif
