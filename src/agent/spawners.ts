@@ -19,6 +19,7 @@ interface Spawner {
 export class Spawners {
   readonly #launcherPath: string
   readonly #idle = new Set<Spawner>()
+  readonly #exits = new Map<Socket, Promise<unknown>>()
   #isStopped = false
 
   constructor({ launcherPath }: { readonly launcherPath: string }) {
@@ -37,10 +38,11 @@ export class Spawners {
     return child?.exitCode !== undefined || child?.overflowed ? child : undefined
   }
 
-  /** Ends each launcher once it is idle. Safe to repeat. */
-  stop(): void {
+  /** Ends the launchers with their programs, and waits for them, so that none becomes an orphan. Safe to repeat. */
+  async stop(): Promise<void> {
     this.#isStopped = true
-    for (const { socket } of this.#idle) socket.destroy()
+    for (const socket of this.#exits.keys()) socket.destroy()
+    await Promise.all(this.#exits.values())
   }
 
   /** Undefined if the node is out of file descriptors. */
@@ -53,6 +55,11 @@ export class Spawners {
     const socket = child.stdio?.[3] as Socket | undefined
     child.on('error', () => socket?.destroy())
     if (socket === undefined) return undefined
+    const exit = new Promise((resolve) => child.once('exit', resolve).once('error', resolve))
+    this.#exits.set(
+      socket,
+      exit.then(() => this.#exits.delete(socket)),
+    )
     const closing = new AbortController()
     const spawner = {
       socket,

@@ -18,6 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -194,6 +195,12 @@ static void start(const struct command_header *header, const char *text) {
  */
 static void end_all(void) {
   for (uint32_t number = 0; number < SANDBOXES; number += 1) end(&sandboxes[number]);
+  /* An orphan stays a zombie in a container whose first process never waits. */
+  for (uint32_t number = 0; number < SANDBOXES; number += 1) {
+    if (sandboxes[number].state == EMPTY) continue;
+    waitpid(sandboxes[number].pid, NULL, 0);
+    while (!confined && waitpid(-sandboxes[number].pid, NULL, 0) > 0) continue;
+  }
 }
 
 static void report_exit(uint32_t number, int status, const struct rusage *usage) {
@@ -359,6 +366,7 @@ int main(int argc, char **argv) {
   struct failure failure = begin(argc, argv);
   if (failure.step != STEP_NONE) return report_failure(REPORT_READY, 0, failure), 1;
   atexit(end_all);
+  prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0); /* We reap what an unconfined compiler leaves behind. */
   int store = confined ? open_store() : -1;
   uint32_t capabilities = (store >= 0 ? READY_TREES : 0) | (confined && can_mask() ? READY_MASKS : 0);
   if (!confined && landlock_version() > 0) capabilities |= READY_LANDLOCK;

@@ -44,7 +44,7 @@ async function withSpawners<T>(work: (runInNode: RunInNode, temporaryFolder: str
   try {
     return await work(spawners.run, folder)
   } finally {
-    spawners.stop()
+    await spawners.stop()
     rmSync(folder, { recursive: true })
   }
 }
