@@ -23,6 +23,8 @@ export interface RunChanges {
   command?(argv: readonly string[]): readonly string[]
   /** Starts the captured child. It may change the request's arguments and variables, or start it more than once. */
   start?(request: ChildRequest, start: LauncherConnection['run']): Promise<ChildResult | undefined>
+  /** For a command that may do more than write its outputs: whether it has. It is then not run again for its messages. */
+  hadEffect?(): boolean
   /** Completes a captured result before the launcher ends, or gives a reason not to store it. Never rejects. */
   inspect?(produced: Produced): Promise<Produced | Uncached>
 }

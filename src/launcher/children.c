@@ -275,7 +275,8 @@ static bool serve_child(struct child *child) {
   struct rusage usage = {0};
   if (child->was_killed && now_ms() - child->killed_at > GRACE_ROUNDS * GRACE_ROUND_MS) send_signal(child, SIGKILL);
   bool ended = reap(child, WNOHANG, &status, &usage);
-  for (int stream = 0; stream < 2; stream++) {
+  /* Programs buffer stdout but not stderr, so if both have data, that of stderr is usually older. */
+  for (int stream = 1; stream >= 0; stream--) {
     enum forward_result forward_result = NOTHING_YET;
     do { /* After exit, read only what is already in the pipe: a descendant may hold it open. */
       if (child->pipes[stream] >= 0) forward_result = forward(child, stream);

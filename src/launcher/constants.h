@@ -24,6 +24,7 @@
 #define STATE_VARIABLE "HG_PROCESS_STATE"
 #define TABLE_MARK "hg-written-here:"
 #define TABLE_MAX_BYTES 49152
+#define TERMINALS_VARIABLE "HG_CAPTURED_TERMINALS"
 #define TRACED_VIEW " traced"
 #define TRAPS_VARIABLE "HG_TRAPPED_IMPORTS"
 #define WRAPPER_MARK "hg-stands-in"

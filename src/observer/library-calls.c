@@ -247,6 +247,12 @@ static struct trap *new_trap(void) {
   return next++;
 }
 
+/* A run with a side effect is not repeated, so a plugin gets the answer that it would get without us. */
+static int is_terminal(int fd) {
+  const char *captured = value_of(TERMINALS_VARIABLE);
+  return (captured != NULL && (fd == STDOUT_FILENO || fd == STDERR_FILENO) && strchr(captured, '0' + fd) != NULL) || isatty(fd);
+}
+
 /* Other data than `environ` may be read at an offset, or by the kernel. */
 static bool set_trap(uintptr_t *slot, const char *name) {
   bool is_function = (place_of(*slot).flags & PF_X) != 0;
@@ -255,7 +261,8 @@ static bool set_trap(uintptr_t *slot, const char *name) {
   void *page = (void *)((uintptr_t)slot & -(uintptr_t)getpagesize());
   if (trap == NULL || mprotect(page, 1, PROT_READ | PROT_WRITE) < 0) return false;
   uintptr_t address = (uintptr_t)trap - TRAP_AREA_BYTES;
-  *trap = (struct trap){~address, *slot, (uintptr_t)name, is_function ? (uintptr_t)slot : 0};
+  uintptr_t real = strcmp(name, "isatty") == 0 ? (uintptr_t)is_terminal : *slot;
+  *trap = (struct trap){~address, real, (uintptr_t)name, is_function ? (uintptr_t)slot : 0};
   *slot = address;
   return true;
 }

@@ -15,6 +15,7 @@ const KINDS = {
 const FOUND = { f: 'file', d: 'folder', '?': 'other', '-': 'nothing' } as const
 const IMPORT = 'i'
 const REMAINING = 'k'
+const HINDERED = '\0h-\0'
 const END = '\0e-\0'
 const REPORT = /^\/dev\/null\/(\w+)\/([^/]*)\/(.*)$/s
 
@@ -46,6 +47,8 @@ export interface ObserverLog {
   readonly usedImports: readonly string[]
   /** The written paths that still existed at the end. Only a log without repeated records has them. */
   readonly remaining: readonly string[]
+  /** Whether a process has tried to trace another one or to gain privileges, which tracing prevents. */
+  readonly isHindered: boolean
   /** Whether the program has ended, nothing is missing, and all paths are UTF-8. */
   readonly isComplete: boolean
 }
@@ -65,7 +68,8 @@ export function parseLog(bytes: Uint8Array, cwd: string): ObserverLog {
     else if (topic !== undefined) reports.push({ topic, library, detail, next: accesses.length })
     else if (kind && found) accesses.push({ kind, found, path: hasPath({ kind }) ? inFolder(cwd, text) : text })
   }
-  return { accesses, reports, usedImports, remaining, isComplete: log.endsWith(END) && !log.includes('\ufffd') }
+  const isComplete = log.endsWith(END) && !log.includes('\ufffd')
+  return { accesses, reports, usedImports, remaining, isHindered: log.includes(HINDERED), isComplete }
 }
 
 /** A routine call is one that any compiler makes, such as waiting for a child. */

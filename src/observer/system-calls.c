@@ -173,6 +173,7 @@ static bool record_path(FILE *log, pid_t thread, char kind, int folder, uint64_t
   const char *extension = strrchr(path, '.');
   if (kind == 'w' && extension != NULL && strcmp(extension, ".d") == 0) is_expanded = true;
   needs_privileges = kind == 'x' && is_privileged(path);
+  if (needs_privileges) record(log, 'h', '-', "");
   return true;
 }
 
@@ -227,6 +228,7 @@ bool record_call(FILE *log, pid_t program, pid_t thread) {
     fflush(log);
     return false;
   }
+  if (call.number == SYS_ptrace) record(log, 'h', '-', "");
   snprintf(number, sizeof number, "%d", (int)call.number);
   record(log, is_among(&call, ROUTINE, COUNT(ROUTINE)) ? 'r' : 'c', '-', number);
   return false;

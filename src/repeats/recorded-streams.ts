@@ -19,10 +19,11 @@ export function recordedStreams(
   answer: LocalAnswer,
 ): Uint8Array {
   const allCount = planned.terminalAffectsOnlyMessages !== true
+  const printsOn = (stream: string) => answer.commands.some((each) => each.type === 'print' && each.stream === stream)
   const counted = [
     { bit: STDERR_IS_TERMINAL, isSet: hello.stderrIsTerminal, counts: dependsOnTerminal(planned, answer) },
     { bit: STDOUT_IS_TERMINAL, isSet: hello.stdoutIsTerminal, counts: allCount },
-    { bit: STREAMS_ARE_SEPARATE, isSet: hello.streamsAreSeparate, counts: allCount },
+    { bit: STREAMS_ARE_SEPARATE, isSet: hello.streamsAreSeparate, counts: allCount || printsOn('stdout') },
     { bit: JOBSERVER_IS_CLOSED, isSet: hello.jobserverIsClosed, counts: dependencies.variables.has('MAKEFLAGS') },
   ].filter(({ counts }) => counts)
   const bitsOf = (flags: typeof counted) => flags.reduce((bits, { bit }) => bits | bit, 0)

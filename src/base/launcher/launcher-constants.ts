@@ -29,6 +29,8 @@ export const LOADER_FILE = 'loader'
 export const TRAPS_VARIABLE = 'HG_TRAPPED_IMPORTS'
 /** The same for a compiler's plugins, whose names are not known beforehand. */
 export const PLUGIN_TRAPS_VARIABLE = 'HG_TRAPPED_PLUGIN_IMPORTS'
+/** The descriptors, as digits, that would be terminals if the command's output were not captured. */
+export const TERMINALS_VARIABLE = 'HG_CAPTURED_TERMINALS'
 /** The process name of the observer's tracer, by which a launcher tells it from another program's. */
 export const OWN_TRACER_NAME = 'hg-observer'
 /** Has a build use the mesh and the cache although another program traces it. */

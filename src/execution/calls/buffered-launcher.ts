@@ -9,6 +9,7 @@ import {
   type LauncherConnection,
   type LauncherHello,
   printAll,
+  showsOrder,
 } from './launcher-connection.ts'
 
 /** What a call would have had its launcher write and print. */
@@ -93,7 +94,7 @@ export class BufferedLauncher implements LauncherConnection {
     const child = this.#isReleased ? undefined : await this.run(request)
     // At a terminal, the program would have formatted its diagnostics differently.
     const isAlike = !this.hello.stderrIsTerminal || (child?.stdout.length === 0 && child.stderr.length === 0)
-    if (child?.exitCode !== undefined && isAlike) {
+    if (child?.exitCode !== undefined && isAlike && !showsOrder(this.hello, child)) {
       printAll(this, child)
       await this.exit(child.exitCode)
     } else if (this.#isReleased) await (this.#init.become?.(argv) ?? this.#real.become(argv))

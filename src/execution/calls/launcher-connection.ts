@@ -103,6 +103,14 @@ export interface LauncherConnection {
   exit(code: number): Promise<boolean>
 }
 
+/** Whether a user would see in which order a command wrote to its two streams. A result does not record that. */
+export function showsOrder(
+  { streamsAreSeparate }: LauncherHello,
+  { stdout, stderr }: Readonly<Record<'stdout' | 'stderr', { readonly length: number }>>,
+): boolean {
+  return !streamsAreSeparate && stdout.length > 0 && stderr.length > 0
+}
+
 /** Prints what a compiler printed, and then our own note, if there is one. */
 export function printAll(
   launcher: Pick<LauncherConnection, 'print'>,

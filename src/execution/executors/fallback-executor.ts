@@ -1,8 +1,10 @@
 import type { LocalReason } from '../../action/local-reason.ts'
 import { LOCAL_CAUSES } from '../../action/local-reason.ts'
 import { untilAborted } from '../../base/async/until-aborted.ts'
+import { STDOUT_NAME } from '../../base/paths/file-name.ts'
 import type { Declined, Executor, Finished, Job, Outcome, Produced } from '../../contract/action.ts'
 import { announcedPlace, type JobPlace } from '../calls/job-log.ts'
+import { showsOrder } from '../calls/launcher-connection.ts'
 import type { PeerFailures } from './peer-failures.ts'
 
 /** The place of a job whose result came from `startedLocally`. */
@@ -77,7 +79,9 @@ async function deliver(
   try {
     if (launcher === undefined) return { kind: 'finished', place, exitCode, result }
     const stderr = result.stderr.length === 0 || (await isCommon(result.stderr)) ? await show(result.stderr) : undefined
-    if (stderr === undefined) return { kind: 'declined', reason: 'remote-printed' }
+    const stdout = result.outputs.get(STDOUT_NAME) ?? result.stdout
+    if (stderr === undefined || showsOrder(launcher.hello, { stdout, stderr }))
+      return { kind: 'declined', reason: 'remote-printed' }
     const note = options.announces && place.at !== 'local' ? announcedPlace(place) : undefined
     job.call.times.resultCpuMs = result.costMs
     const delivered = await job.deliver(launcher, { result: { ...result, stderr }, exitCode }, note)

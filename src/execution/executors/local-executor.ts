@@ -9,8 +9,9 @@ import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
 import type { Executor, Finished, Job, Outcome, Produced } from '../../contract/action.ts'
 import type { DirectRun, LocalEnd, LocalRunner, RunChanges } from '../../contract/local-run.ts'
 import type { LauncherCall } from '../calls/call.ts'
-import { type LauncherConnection, printAll } from '../calls/launcher-connection.ts'
+import { type ChildResult, type LauncherConnection, printAll, showsOrder } from '../calls/launcher-connection.ts'
 import { slotFor } from '../calls/suspension.ts'
+import { Transcript } from '../calls/transcript.ts'
 import { compileInPlace } from './compile-in-place.ts'
 import type { ExecutorComponents } from './components.ts'
 import type { OpenSteps } from './inner-calls.ts'
@@ -137,7 +138,7 @@ async function runCaptured(
   { call, action, policy, reader, remote, onResult, resultMemory }: Job,
   { launcher, writing }: DirectRun,
   steps: OpenSteps,
-  { command = (argv) => argv, start = (request, run) => run(request), inspect }: RunChanges,
+  { command = (argv) => argv, start = (request, run) => run(request), inspect, hadEffect }: RunChanges,
 ): Promise<LocalEnd> {
   const { compiler, args, cwd } = launcher.hello
   const { outputs: names } = action.command
@@ -154,7 +155,14 @@ async function runCaptured(
   const { ownFormat: format = PLAIN_FORMAT } = reader
   const argv = command([compiler, ...format.args, ...(action.localArgs ?? []), ...args])
   const request = { argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES } as const
-  const child = await start(request, (changed) => launcher.run(changed))
+  const transcript = hadEffect && new Transcript(launcher)
+  const child = await start({ ...request, ...(transcript && { onOutput: transcript.add }) }, (each) =>
+    launcher.run(each),
+  )
+  if (child?.overflowed && transcript) {
+    await launcher.exit(exitStatusOf(child)) // Its output has been shown.
+    return { exitCode: child.exitCode, uncached: { reason: 'prints-much' } }
+  }
   if (child === undefined || child.overflowed) {
     await launcher.become(command([compiler, ...args]))
     return { uncached: child?.overflowed ? { reason: 'prints-much' } : UNPROVEN }
@@ -197,12 +205,17 @@ async function runCaptured(
     else uncached = { reason: 'messages-unrepeatable' }
   }
 
-  const stderr = await reader.showOwn(child.stderr)
-  if (stderr === undefined) {
+  const stderr = showsOrder(launcher.hello, child) ? undefined : await reader.showOwn(child.stderr)
+  if (stderr === undefined && !hadEffect?.()) {
     await launcher.become(command([compiler, ...args]))
   } else {
-    printAll(launcher, { stdout, stderr })
-    await launcher.exit(exitCode ?? 128 + (child.signal ?? 0))
+    if (stderr === undefined) await transcript?.print(reader)
+    else printAll(launcher, { stdout, stderr })
+    await launcher.exit(exitStatusOf(child))
   }
   return { exitCode, uncached }
+}
+
+function exitStatusOf({ exitCode, signal = 0 }: ChildResult): number {
+  return exitCode ?? 128 + signal
 }

@@ -114,6 +114,40 @@ suite('in an open mesh, a compile with an unlisted option', { skip }, () => {
       env: { HG_IGNORE_TRACER: 'on' },
     }))
 
+  test('keeps the order of its two streams in one file, also once it is cached', async () => {
+    const at = project({ 'a.c': '#warning first\nint a;\n' })
+    const command = 'gcc -Wa,-adhln -c a.c'
+    const inOneFile = { prefix: ['sh', '-c', 'exec "$@" 2>&1', 'sh'] }
+    await at.expect(command, 'local', inOneFile)
+    await at.expect(command, 'cache cache')
+    await flushNodes(mesh)
+    await at.expect(command, 'local', inOneFile)
+  })
+
+  test('runs only once if a plugin has a side effect', async () => {
+    const at = project({ 'warns.c': '#warning first\n', 'broken.c': 'int broken(' })
+    const withPlugin = async (body: string, source: string, place: string, settings = {}) => {
+      const includes = ['stdio', 'stdlib', 'unistd'].map((name) => `#include <${name}.h>\n`).join('')
+      const report = 'FILE *report = fopen("report", "a"); fputs("once", report); return fclose(report);'
+      at.write('plugin.c', `${includes}int plugin_is_GPL_compatible; int plugin_init(void) { ${body} ${report} }`)
+      await at.shell('gcc -shared -fPIC plugin.c -o plugin.so')
+      await at.expect(`gcc -fplugin=./plugin.so -Isecond -c ${source}`, place, settings)
+    }
+    const atTerminal = { stderr: 'terminal', env: { TERM: 'xterm' } }
+    await withPlugin('if (isatty(2)) fputs("a terminal\\n", stderr);', 'a.c', 'side-effect', atTerminal)
+    await withPlugin('system("true");', 'broken.c', 'failed')
+    await withPlugin('puts("last");', 'warns.c', 'side-effect', { prefix: ['sh', '-c', 'exec "$@" 2>&1', 'sh'] })
+    const intoFile = { prefix: ['sh', '-c', 'exec "$@" >printed', 'sh'] }
+    await withPlugin('printf("%20000000d", 1);', 'a.c', 'prints-much', intoFile)
+    // Only a failure that tracing has caused is repeated.
+    at.write(
+      'plugin.c',
+      'int plugin_is_GPL_compatible, system(); int plugin_init() { return system("strace -o /dev/null true"); }',
+    )
+    await at.shell('gcc -shared -fPIC plugin.c -o plugin.so')
+    await at.expect('gcc -fplugin=./plugin.so -Isecond -c a.c', 'unobserved')
+  })
+
   /** gcc reaches its plugin through a specs file, as it does Fedora's annobin. */
   for (const command of ['gcc -specs=plugin.specs -Isecond -c a.c', 'clang -fplugin=./plugin.so -Isecond -c a.c']) {
     test(`depends on all that a plugin learns: ${command}`, async () => {

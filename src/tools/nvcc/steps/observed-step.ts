@@ -43,7 +43,8 @@ export async function planObservedStep(
   }
   const observed = await lookUpObserved(observing, command, inner.launcher.closed)
   const planned = observedPlan(observing, observed, { ...refusal, reader, deliver, outputs })
-  const adapted = ({ start, inspect }: RunChanges = {}): RunChanges => ({
+  const adapted = ({ start, inspect, ...changes }: RunChanges = {}): RunChanges => ({
+    ...changes,
     // The step's launcher has a script for its compiler, and the program as its first argument.
     start: async (request, run) => start?.({ ...request, argv: request.argv.slice(1) }, run),
     async inspect(produced) {

@@ -71,7 +71,7 @@ export async function stateOfInputs(
     const [kind, path] = kindAndName(input)
     states.push(input)
     if (kind === 'program') states.push(findInPath(path, pathFolders(call.env.get('PATH'), call.hello.cwd)))
-    if (kind === 'terminal') states.push(call.hello.stderrIsTerminal)
+    if (kind === 'terminal') states.push(call.hello.stderrIsTerminal || call.hello.stdoutIsTerminal === true)
     if (kind === 'program' || kind === 'variable' || kind === 'terminal') continue
     const entry = entryAt(table, path, pass)
     const { state, stat } = entry

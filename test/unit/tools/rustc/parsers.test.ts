@@ -97,6 +97,7 @@ test('a log without its end, and a list with files of the kernel, are refused', 
     reports: [{ topic: 'variable', library: 'm.so', detail: 'A', next: 1 }],
     usedImports: ['environ'],
     remaining: [],
+    isHindered: false,
     isComplete: true,
   })
   assert.equal(parseLog(Buffer.from('ofa.rs\0'), '/w').isComplete, false)
