@@ -216,6 +216,18 @@ suite('with a mesh key, a compile with an unlisted option', { skip }, () => {
     await at.expect(`${command} b.c`, 'local cache')
   })
 
+  test('does not take a result for which clang missed a header in a directory that only the option adds', async () => {
+    const at = project({
+      'b.c': '#include "sys/types.h"\n#include <sys/param.h>\n#ifdef OWN\nint own;\n#endif\n',
+      'sys/other.h': '',
+    })
+    const command = 'clang -Xclang -isystem -Xclang . -Isecond -c'
+    await at.expect(`${command} a.c`, 'local')
+    await at.expect(`${command} b.c`, 'peer cache')
+    at.write('sys/param.h', '#define OWN\n')
+    await at.expect(`${command} b.c`, 'local cache')
+  })
+
   test('stays local if it expands a fixed date, while the next source still goes to the worker', async () => {
     const at = project({ 'date.c': 'char date[] = __DATE__;\n' })
     const [command, env] = ['gcc --unsigned-char -Isecond -c', { SOURCE_DATE_EPOCH: '1000000' }]

@@ -38,6 +38,7 @@ export const CLANG: Family = {
     reportsCpathPosition: true,
     readsLineMarkerFiles: false,
     readsImplicitInputs: true,
+    checksDirectoryFirst: true,
     warnsOfMissingSysroot: true,
     identifiesFilesByInode: true,
     mayConvertBackslashes: true,

@@ -85,6 +85,8 @@ interface IncludeTraits {
   readonly readsLineMarkerFiles: boolean
   /** Whether it reads files that no option names: sanitizer ignore lists, an SDK's settings, `multilib.yaml`. */
   readonly readsImplicitInputs: boolean
+  /** Whether it looks up a header's directory first, and the header only if that exists. */
+  readonly checksDirectoryFirst: boolean
   /** Whether the sysroot has to exist even if nothing in it is read. */
   readonly warnsOfMissingSysroot: boolean
   /** Whether two names of one file behave differently from two copies of it. */

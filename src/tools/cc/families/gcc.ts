@@ -39,6 +39,7 @@ export const GCC: Family = {
     reportsCpathPosition: false,
     readsLineMarkerFiles: true,
     readsImplicitInputs: false,
+    checksDirectoryFirst: false,
     warnsOfMissingSysroot: false,
     identifiesFilesByInode: false,
     mayConvertBackslashes: false,

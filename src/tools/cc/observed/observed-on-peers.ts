@@ -1,7 +1,6 @@
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { bytesOf } from '../../../base/data/content.ts'
 import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
-import { inFolder } from '../../../base/paths/file-name.ts'
 import { isProcessPath } from '../../../base/paths/process-path.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { Accepted, DiagnosticsReader, RemotePlan } from '../../../contract/action.ts'
@@ -23,6 +22,7 @@ import { parseInvocation } from '../calls/parse-invocation.ts'
 import { argsOf } from '../calls/shared-options.ts'
 import { unlistedAmong } from '../calls/unlisted-options.ts'
 import type { CcComponents } from '../components.ts'
+import { FAMILIES } from '../families/families.ts'
 import { withDecision } from '../plans/compile-plan.ts'
 import { concreteArgs, runsOtherPrograms } from '../plans/concrete-call.ts'
 import { ParsedCompile } from '../plans/parsed-compile.ts'
@@ -30,7 +30,7 @@ import type { PackedTree } from '../plans/tree-packer.ts'
 import { baselineArgs, beyondBaseline } from './baseline.ts'
 import type { CcObserving, PortableOptions } from './components.ts'
 import { OBSERVED_ON_WORKER } from './observable-options.ts'
-import { firstBeyondTree, withOmittedDirectories } from './tree-coverage.ts'
+import { firstBeyondTree, withProbedDirectories } from './tree-coverage.ts'
 
 type Components = CcComponents & CcObserving
 
@@ -71,7 +71,8 @@ export async function distributionOf(
     // Even for a fixed date, the C library reads the time zone's file, which a worker lacks.
     if (!tree?.distributable || tree.timeMacros?.usesDate || tree.timeMacros?.usesTime) return undefined
     const baseline = await baselines.of(observed.command, baselineArgs(invocation))
-    return baseline && { tree, baseline }
+    const { checksDirectoryFirst } = FAMILIES[invocation.family].includes
+    return baseline && { tree: checksDirectoryFirst ? withProbedDirectories(table, tree) : tree, baseline }
   }
   let packing: ReturnType<typeof pack> | undefined
   const prepare = () => (packing ??= pack())
@@ -178,9 +179,8 @@ async function confirmed(
   const bytes = bytesOf(all.get(OBSERVER_LOG))
   const seen = bytes && bytes.length <= PRINTED_MAX_BYTES ? parseLog(bytes, tree.request.cwd) : undefined
   if (!seen?.isComplete) return 'extra-input'
-  const inputs = inputAccesses(seen, observed.command)
-  if ('reason' in inputs) return exitCode === 0 ? 'extra-output' : 'remote-failed'
-  const accesses = withOmittedDirectories(table, tree, inFolder(tree.request.cwd, observed.command.source), inputs)
+  const accesses = inputAccesses(seen, observed.command)
+  if ('reason' in accesses) return exitCode === 0 ? 'extra-output' : 'remote-failed'
   const stranger = firstBeyondTree(table, tree, accesses)
   if (stranger !== undefined) {
     log.info('a peer’s compiler found something else at a path', { path: stranger.path })

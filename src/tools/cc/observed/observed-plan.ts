@@ -15,6 +15,7 @@ import { expectedOutputs } from '../calls/expected-outputs.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { unlistedAmong } from '../calls/unlisted-options.ts'
 import type { CcComponents } from '../components.ts'
+import { FAMILIES } from '../families/families.ts'
 import { isReproducible } from '../plans/comparison.ts'
 import { writeOutputs } from '../plans/delivery.ts'
 import { readerOf } from '../plans/diagnostics.ts'
@@ -23,7 +24,7 @@ import { type DriverRun, dryRunOf } from '../toolchain/drivers.ts'
 import { programsFor } from '../toolchain/needed-programs.ts'
 import { localOnlyArguments } from '../trees/tree-arguments.ts'
 import type { CcObserving } from './components.ts'
-import { isCompilerStage, isUnobservable, mayBeObserved } from './observable-options.ts'
+import { isCompilerStage, isUnobservable, mayBeObserved, OBSERVED_ON_WORKER } from './observable-options.ts'
 import { distributionOf } from './observed-on-peers.ts'
 import { parseObserved } from './observed-parse.ts'
 
@@ -97,11 +98,23 @@ async function commandOf(
     outputs: localOnlyArguments(invocation).outputs,
     directories: invocation.options.flatMap(({ path }) => path ?? []),
     // The decision shows what the driver makes of a `native` in one of its files. A worker reads no response file.
-    facts: [decisionIn(stderr), ...processor, ...shippedWithoutLocale(call.env), ...invocation.args],
+    facts: [
+      decisionIn(stderr),
+      ...processor,
+      ...shippedWithoutLocale(call.env),
+      ...invocation.args,
+      ...revisionOf(invocation),
+    ],
     drawsSeed: !isReproducible(invocation) || commands.flat().some((arg) => /^-f(?:lto|compare-debug)/.test(arg)),
     mayStart: isCompilerStage,
     isPublic: (name) => relevantEnvironment([`${name}=`]).length > 0,
   }
+}
+
+/** Version 0.8.0 stored the results of workers that had lacked a directory, and so perhaps a header in it. */
+function revisionOf({ family, options }: CompileInvocation): readonly string[] {
+  const mayRunOnWorker = options.every(({ args, unlisted }) => !unlisted || OBSERVED_ON_WORKER.allows(args, unlisted))
+  return mayRunOnWorker && FAMILIES[family].includes.checksDirectoryFirst ? ['revision 1'] : []
 }
 
 /** What the dry run shows to be beyond the observer. Such a call is not even traced, since that could change it. */
