@@ -32,7 +32,7 @@ const UNCACHED: Readonly<Record<UncachedReason, Explained>> = {
     remedy: 'See docs/compiler-support.md for the ways of building modules that are cached.',
   },
   'precompiled-header': {
-    why: 'only the preprocessor could tell what it depends on, and that does not read its precompiled header',
+    why: 'only the preprocessor could tell what it depends on, and that does not show what its precompiled header holds',
     remedy: 'Compile this source without the precompiled header.',
   },
   'preprocess-failed': { why: 'its preprocessor failed, so the files that it reads are not known', remedy: '' },

@@ -109,16 +109,40 @@ suite('a compile without an input tree', { concurrency: 2 }, () => {
     })
   }
 
-  test('gcc: covers its precompiled header', async () => {
-    const { missThenHit, run } = project('gcc -include all.h -c a.c', {
-      'a.c': '#include "odd.h"\nint n = N;\n',
-      'all.h': 'enum { N = M };\n',
+  test('gcc: is not cached with a precompiled header, whose code is not in the text', async () => {
+    const { compile, run } = project('gcc -c a.c', {
+      'a.c': '#include "all.h"\n#include "odd.h"\n__asm__(".long LIMIT");\n',
+      'all.h': '__asm__(".include \\"limit.inc\\"");\n',
     })
+    await run('gcc all.h')
     for (const value of [1, 2]) {
-      await run(`echo 'enum { M = ${value} };' > m.h && gcc -include m.h -x c-header all.h -o all.h.gch`)
-      await missThenHit()
+      await run(`echo '.set LIMIT, ${value}' > limit.inc`)
+      assert.deepEqual((await compile()).uncached, { reason: 'precompiled-header', cause: 'all.h.gch' })
     }
   })
+
+  for (const [cc, precompiled] of [
+    ['gcc', 'all.h.gch'],
+    ['clang-19', 'all.h.pch'],
+  ]) {
+    test(`${cc}: notices the header that a macro of its precompiled header names`, async () => {
+      for (const options of ['', '-MD']) {
+        const { compile, run } = project(`${cc} ${options} -include all.h -c a.c`, {
+          'a.c': '#define S(x) #x\n#ifdef WITH_LIMIT\n#include S(limit.h)\n#endif\n#include S(empty.h)\n',
+          'all.h': '#define WITH_LIMIT\n',
+          'empty.h': '',
+        })
+        // gcc does not notice that the header has changed since, and clang accepts one more macro.
+        await run(
+          cc === 'gcc' ? 'gcc all.h && echo > all.h' : `echo > all.h && ${cc} -DWITH_LIMIT all.h -o ${precompiled}`,
+        )
+        for (const value of [1, 2]) {
+          await run(`echo 'int limit = ${value};' > limit.h`)
+          assert.equal((await compile()).cache, null)
+        }
+      }
+    })
+  }
 
   for (const use of ['-include all.h', '-include-pch all.h.pch', '-Xclang -include-pch -Xclang all.h.pch']) {
     test(`clang-19 ${use}: is not cached, because its text lacks the macros of the precompiled header`, async () => {

@@ -133,6 +133,13 @@ for (const compiler of ['gcc', 'clang-19']) {
       })
     }
 
+    test('each directory gets its own object: __FILE__ in a branch that a pragma selects', async () => {
+      const runtime = '#pragma GCC optimize("Os")'
+      const body = '#ifdef __OPTIMIZE_SIZE__\nreturn sizeof HERE;\n#endif\nreturn 1;'
+      // clang ignores the pragma.
+      assert.deepEqual(await builtTwice({ command: compiler, runtime, body }), compiler === 'gcc' ? COMPILED : REUSED)
+    })
+
     test('options for the linker bind no directory, unless a warning quotes it', async () => {
       assert.deepEqual(await builtTwice({ command: `${compiler} -Wl,--no-gc-sections -lm` }), REUSED)
       const named = await builtTwice({ command: `${compiler} -L@-lib -Wl,-rpath,@-lib` })

@@ -92,3 +92,8 @@ export function dependencyOutput(
   const named = ofDriver.length + innerTargets.length > 0 ? [...ofDriver, ...innerTargets] : ['-MQ', object]
   return { path, args: [headers === 'all' ? '-MD' : '-MMD', '-MF', path, ...named, ...flags] }
 }
+
+/** Whether a compile writes a dependency file with all that it has read. `-MMD` leaves out system headers. */
+export function listsAllInputs(dependency: DependencyOutput | undefined): boolean {
+  return dependency?.args[0] === '-MD' && dependency.path !== '/dev/null'
+}

@@ -1,9 +1,13 @@
 import { Slots } from '../../../base/async/slots.ts'
 import { REPORTED_INCLUDES_AT_ONCE_MAX, REPORTED_INCLUDES_TEXT_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { inFolder } from '../../../base/paths/file-name.ts'
+import { disk } from '../../../inputs/reads.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import { listsAllInputs } from '../calls/dependency-options.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { readingOptions } from '../calls/reading-options.ts'
-import { fileWithOptionPragma, missesOptionPragmas } from '../preprocessed/option-pragmas.ts'
+import { FAMILIES } from '../families/families.ts'
+import { hiddenFromText, unnamedPrecompiled } from '../preprocessed/hidden-from-text.ts'
 import { decodeName, unescaped } from './header-name.ts'
 
 /** An `#include` that a compiler has carried out, with its macros expanded. */
@@ -45,11 +49,18 @@ export class ReportedIncludes {
 
   async #ask(query: ReportedIncludesQuery): Promise<readonly ReportedInclude[] | undefined> {
     const { invocation, compiler, cwd, env } = query
+    // The scanner reads the sources of a precompiled header in its place. If the header's macros lead the compiler to
+    // another file, only the compile's own list of inputs reveals that.
+    const isChecked = listsAllInputs(invocation.dependency)
+    const precompiled = isChecked
+      ? []
+      : unnamedPrecompiled(invocation).filter((name) => disk.exists(inFolder(cwd, name)))
     const argv = [
       compiler,
       ...readingOptions(invocation),
       '-E',
       '-dI',
+      ...(isChecked ? [] : FAMILIES[invocation.family].precompiled.namesUsedHeader),
       '-w',
       '-x',
       invocation.language,
@@ -58,8 +69,7 @@ export class ReportedIncludes {
     const maxBytes = REPORTED_INCLUDES_TEXT_MAX_BYTES
     const answer = await this.#processes.ask(argv, { cwd, env: Object.fromEntries(env), maxBytes })
     if (answer?.exitCode !== 0) return undefined
-    const mayMissIncludes = missesOptionPragmas(invocation) && fileWithOptionPragma(answer.stdout) !== undefined
-    return mayMissIncludes ? undefined : includesIn(answer.stdout)
+    return hiddenFromText(invocation, { text: answer.stdout, precompiled }) ? undefined : includesIn(answer.stdout)
   }
 }
 

@@ -5,7 +5,7 @@ import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import type { Layout } from './layout.ts'
 import { namedDirectories } from './named-directories.ts'
 
-/** A compile's preprocessed text. Undefined unless it was made from the files that the key describes. Never rejects. */
+/** A compile's preprocessed text. Undefined unless it shows what the compiler sees in the files of the key. Never rejects. */
 export type Preprocess = () => Promise<string | undefined>
 
 export interface FileMacroCheckInit {
@@ -22,8 +22,8 @@ const isFinding = fields({ digest: text, named: list(count, MANIFEST_MAX_BYTES) 
 /** Asks the preprocessor, once for each layout digest, which directories `__FILE__` really names. */
 export function fileMacroCheck({ layout, suspects, family, preprocess }: FileMacroCheckInit) {
   const { directories } = layout
-  // Change the number with the rules of `namedDirectories`.
-  const digest = `named 1 ${layout.digest}`
+  // Change the number with the rules of `namedDirectories` and `hiddenFromText`.
+  const digest = `named 2 ${layout.digest}`
   const finding = (recent: RecentManifests | undefined) => {
     const bytes = recent?.find(digest)
     return bytes && decodeAs(isFinding, bytes)

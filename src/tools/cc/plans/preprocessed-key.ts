@@ -19,7 +19,7 @@ import { FAMILIES } from '../families/families.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
 import { type NamedInputs, namedInputs } from '../keys/named-inputs.ts'
 import { type AssemblerInput, assemblerInputsInAssembly, assemblerInputsInC } from '../preprocessed/assembler-inputs.ts'
-import { fileAt, fileWithOptionPragma, missesOptionPragmas } from '../preprocessed/option-pragmas.ts'
+import { fileAt, hiddenFromText, unnamedPrecompiled } from '../preprocessed/hidden-from-text.ts'
 import { sdkFolder } from '../preprocessed/sdk.ts'
 import { environmentFacts } from '../toolchain/environment-effects.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
@@ -49,15 +49,16 @@ export async function preprocessedKey(
   const { compiler, calledAs, cwd } = call.hello
   if (modules !== undefined) return { reason: 'modules', cause: source }
   if (isPreprocessed(language) || language === 'assembler') return { reason: 'inputs-unknown' }
-  const unseen = unseenPrecompiled(invocation).find((name) => components.table.exists(inFolder(cwd, name)))
-  if (unseen !== undefined) return { reason: 'precompiled-header', cause: unseen }
+  const precompiled = unnamedPrecompiled(invocation).filter((name) => components.table.exists(inFolder(cwd, name)))
+  const hiddenFromAnyText = hiddenFromText(invocation, { text: '', precompiled })
+  if (hiddenFromAnyText !== undefined) return hiddenFromAnyText
   const run = await preprocess(components, { call, invocation, toolchain }, signal)
   if ('reason' in run) return run
   const text = asBuffer(run.text).toString('latin1')
   const importAt = LANGUAGES[language].cxx ? text.search(USES_MODULES) : -1
   if (importAt >= 0) return { reason: 'modules', cause: fileAt(text, importAt) }
-  const pragmaIn = missesOptionPragmas(invocation) ? fileWithOptionPragma(text) : undefined
-  if (pragmaIn !== undefined) return { reason: 'option-pragma', cause: pragmaIn }
+  const hidden = hiddenFromText(invocation, { text, precompiled })
+  if (hidden !== undefined) return hidden
   const timeAt = indexOfPresentTime(text, call.began.wallTime, components.clock.wallTime())
   if (timeAt >= 0) return { reason: 'tells-time', cause: fileAt(text, timeAt) }
 
@@ -65,11 +66,10 @@ export async function preprocessedKey(
   const marked = preprocessedFiles(run.text).filter((name) => !NO_FILE.test(name))
   const respelled = new Map(marked.map((name) => [asClangLists(name).replace(/^\.\//, ''), name]))
   const listed = run.listed.map((name) => respelled.get(name) ?? name)
-  const read = [source, ...listed, ...Array.from(text.matchAll(USED_PRECOMPILED), ([, name = '']) => utf8(name))]
   const unreadable =
-    read.find((name) => inputs.add(name) !== 'file') ??
+    [source, ...listed].find((name) => inputs.add(name) !== 'file') ??
     [...marked, ...optionalInputs(invocation)].find((name) => inputs.add(name) === 'blocked') ??
-    unseenPrecompiled(invocation).find((name) => inputs.add(name) !== 'absent')
+    unnamedPrecompiled(invocation).find((name) => inputs.add(name) !== 'absent')
   if (unreadable !== undefined) return { reason: 'unreadable-input', cause: unreadable }
   const preprocessorFiles = inputs.files().length
   const assembled = isAssembly(language) ? assemblerInputsInAssembly(text) : assemblerInputsInC(text)
@@ -126,7 +126,6 @@ async function preprocess(
 const RESPONSE_FILE = /response-[\da-f]+\.txt(?="?\s+Arguments passed via response file:)/g
 /** Without options for modules, a compiler can only look for an interface in vain. Even that depends on unknown files. */
 const USES_MODULES = /^\s*(?:export\s+module\b|(?:export\s+)?import\s*(?:[<":]|\s[\w.]+\s*;))/m
-const USED_PRECOMPILED = /^#pragma GCC pch_preprocess "(.*)"/gm
 /** `<built-in>`, and gcc's marker for the working directory. */
 const NO_FILE = /^<.*>$|\/$/
 
@@ -134,19 +133,6 @@ const NO_FILE = /^<.*>$|\/$/
 function optionalInputs({ extraInputs, specs, options }: CompileInvocation): readonly string[] {
   const sdk = sdkFolder(options)
   return [...extraInputs, ...(specs?.paths ?? []), ...(sdk === undefined ? [] : [`${sdk}/SDKSettings.json`])]
-}
-
-/**
- * The precompiled headers that clang would use if they exist. With `-E` it reads their sources instead, and so lacks the
- * macros that they were made with. Its text may then omit any header, and any use of the time.
- */
-function unseenPrecompiled(invocation: CompileInvocation): readonly string[] {
-  const { namesUsedHeader, suffixes } = FAMILIES[invocation.family].precompiled
-  if (namesUsedHeader.length > 0) return []
-  const inPlaceOfHeaders = invocation.options.flatMap(({ trait, args }) =>
-    trait === 'forced-include' ? suffixes.map((suffix) => `${optionIn(invocation, args)?.value}${suffix}`) : [],
-  )
-  return [...invocation.precompiled, ...inPlaceOfHeaders]
 }
 
 /** GNU's assembler searches the `-I` directories, and clang's its whole search path, which `-v` has printed. */

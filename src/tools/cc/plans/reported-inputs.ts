@@ -5,6 +5,7 @@ import type { SyncFiles } from '../../../base/files/sync-files.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import { type InputPath, pathsIn } from '../../../cache/inputs/input-paths.ts'
+import { listsAllInputs } from '../calls/dependency-options.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isPreprocessed } from '../calls/source-language.ts'
 import type { CcComponents } from '../components.ts'
@@ -20,10 +21,10 @@ export function reportedIn(
   return filesOfRule(name === undefined ? undefined : bytesOf(outputs.get(name)))
 }
 
-/** Whether only another run of the preprocessor can list all files of a compile. `-MMD` leaves out system headers. */
+/** Whether only another run of the preprocessor can list all files of a compile. */
 export function needsListing({ language, modules, dependency }: CompileInvocation): boolean {
   if (isPreprocessed(language) || language === 'assembler' || modules !== undefined) return false
-  return dependency?.args[0] !== '-MD' || dependency.path === '/dev/null'
+  return !listsAllInputs(dependency)
 }
 
 /** Asks the compiler for the files that a compile reads. Empty if it does not say. Never rejects. */

@@ -16,6 +16,7 @@ import { expandResponseFiles } from '../calls/response-file.ts'
 import type { CcComponents } from '../components.ts'
 import { importsModules } from '../includes/module-inputs.ts'
 import { actionKey } from '../keys/action-key.ts'
+import { hiddenFromText } from '../preprocessed/hidden-from-text.ts'
 import { concreteArgs, runsOtherPrograms } from './concrete-call.ts'
 import { type QueriedCompile, queryPreprocessor } from './input-queries.ts'
 import type { PreprocessedKey } from './preprocessed-key.ts'
@@ -85,14 +86,18 @@ export class ResultCheck {
     this.#listed = isDue ? listInputs(this.#components, this.#init) : Promise.resolve([])
   }
 
-  /** The preprocessed text, if it was made from the files that the key describes. Never rejects. */
+  /** The preprocessed text, if it was made from the files that the key describes and shows what the compiler sees. Never rejects. */
   async preprocessed(): Promise<string | undefined> {
     if (hasOtherView(this.#components, this.#init.call)) return undefined
     this.watchInputs()
     const { stopping } = this.#components.scannerChecks
     const child = await queryPreprocessor(this.#components, this.#init, ['-E', '-w'], stopping)
     if (child?.exitCode !== 0 || child.overflowed || (await this.#change(undefined)) !== undefined) return undefined
-    return asBuffer(child.stdout).toString('latin1')
+    const text = asBuffer(child.stdout).toString('latin1')
+    const precompiled = (this.#compile.keyed?.inputs() ?? NO_PATHS).files
+      .map(({ path }) => path)
+      .filter(isPrecompiledName)
+    return hiddenFromText(this.#init.invocation, { text, precompiled }) === undefined ? text : undefined
   }
 
   #optionSet(): string {
@@ -117,11 +122,7 @@ export class ResultCheck {
     const run = { exitCode: 0, stdoutBytes: result.stdout.length, began: this.#init.call.began, ended }
     const reason = tree ? whyNotStored({ ...run, clock: tree.clocks }) : whyNothingToStore(run)
     if (reason !== undefined) return { reason }
-    if (tree === undefined) {
-      // Diagnostics may quote the sources of a precompiled header, which the text does not name.
-      const precompiled = result.stderr.length > 0 && inputs().files.find(({ path }) => isPrecompiledName(path))
-      if (precompiled) return { reason: 'messages-unrepeatable', cause: precompiled.path }
-    } else {
+    if (tree !== undefined) {
       if (result.stderr.length > 0 && importsModules(tree.shipment.tree)) return { reason: 'messages-unrepeatable' }
       // If the module declaration was skipped by `#if`, the supposed output may have been an input.
       const unwritten = tree.request.outputs.find((path) => isModuleInterface(path) && !result.outputs.has(path))

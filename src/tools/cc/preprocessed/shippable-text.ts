@@ -4,10 +4,10 @@ import { majorVersion } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isPreprocessed } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
+import { hiddenFromText } from './hidden-from-text.ts'
 import { type ReadIncluded, withKeptPragmas } from './kept-pragmas.ts'
 import { hidesMisleadingIndentation } from './misleading-indentation.ts'
 import { hidesNullabilityWarnings } from './nullability.ts'
-import { fileWithOptionPragma } from './option-pragmas.ts'
 import { GCC_MINDS_RAW_STRINGS, standsForSource } from './preprocess.ts'
 import { LLVM_KEEPS_FIRST_NAMES, mayRenameHeader } from './renamed-headers.ts'
 
@@ -37,25 +37,24 @@ export function shippableText(
   const bytes = asWritten(asBuffer(output))
   const holds = (needle: string) => bytes.includes(needle)
   if (holds('.incbin')) return local('assembler-input')
-  if (holds(USED_PRECOMPILED)) return local('precompiled-header')
+  const source = bytes.toString('latin1')
+  // A compile that names a precompiled header needs an input tree, and does not get here.
+  const hidden = hiddenFromText(invocation, { text: source, isUnexpanded: true, precompiled: [] })
+  if (hidden !== undefined) return local(hidden.reason === 'option-pragma' ? 'text-unfit' : hidden.reason)
   if (CLOCK_MACROS.some(holds)) return local('tells-time')
   if (isPreprocessed(invocation.language)) return { kind: 'text', bytes: output }
   // clang's output does not include macros defined on the command line.
   const defined = (needle: string) => definitions(invocation).some((arg) => arg.includes(needle))
   if (CLOCK_MACROS.some(defined)) return local('tells-time')
-  const { method, unfitNames, missesOptionPragmas } = FAMILIES[invocation.family].preprocessed
+  const { method, unfitNames } = FAMILIES[invocation.family].preprocessed
   if (unfitNames.some((needle) => holds(needle) || defined(needle))) return local('text-unfit')
   if (method === 'rewrite-includes') {
-    const text = bytes.toString('latin1')
-    if (EMBEDS.test(text)) return local('extra-input')
+    if (EMBEDS.test(source)) return local('extra-input')
     const mayDiffer =
-      hidesNullabilityWarnings(invocation, text) || (llvmMajor < LLVM_KEEPS_FIRST_NAMES && mayRenameHeader(text))
+      hidesNullabilityWarnings(invocation, source) || (llvmMajor < LLVM_KEEPS_FIRST_NAMES && mayRenameHeader(source))
     return mayDiffer ? local('text-unfit') : { kind: 'text', bytes: output }
   }
-  if (majorVersion({ version }) < GCC_MINDS_RAW_STRINGS && isMisread(bytes.toString('latin1')))
-    return local('text-unfit')
-  // With `-fdirectives-only`, this concerns C++ too, whose macros follow these pragmas since gcc 14.
-  if (missesOptionPragmas && fileWithOptionPragma(bytes.toString('latin1')) !== undefined) return local('text-unfit')
+  if (majorVersion({ version }) < GCC_MINDS_RAW_STRINGS && isMisread(source)) return local('text-unfit')
   if (hidesMisleadingIndentation(invocation, bytes)) return local('text-unfit')
   const whole = withKeptPragmas(bytes, read)
   const text = whole && standsForSource(invocation) ? withoutPredefined(whole, invocation.source) : whole
@@ -89,9 +88,6 @@ function definitions({ options }: CompileInvocation): readonly string[] {
 
 /** clang leaves this directive to the compile, which would lack the file. */
 const EMBEDS = /^[ \t]*#[ \t]*embed\b/m
-
-/** Marks the use of a precompiled header, which changes gcc's dependency file and possibly its object. */
-const USED_PRECOMPILED = '#pragma GCC pch_preprocess'
 
 /** On a worker, these would expand using the worker's clock, time zone and file modification time. */
 const CLOCK_MACROS = ['__TIME__', '__DATE__', '__TIMESTAMP__']

@@ -8,6 +8,7 @@ import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import { listsAllInputs } from '../calls/dependency-options.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import type { ScanThreads } from '../includes/closure-walk.ts'
 import { includeOptions } from '../includes/include-options.ts'
@@ -302,6 +303,8 @@ function callKey(invocation: CompileInvocation, context: TreeContext, answer: Se
   const modules = invocation.modules && JSON.stringify(invocation.modules)
   const named = [invocation.source, ...context.outputs, precompiles, modules, ...invocation.extraInputs]
   if (context.expectsFolders) named.push('', 'expects directories')
+  // What the preprocessor reports for a compile with a precompiled header holds only with such a list.
+  if (!listsAllInputs(invocation.dependency)) named.push('', 'does not list its inputs')
   const linkedWith = context.linked ? ['', ...invocation.args, linkEnvironment(context.env)] : []
   const ofDriver = [answer.decision?.digest, answer.decision?.gcc?.installation, ...answer.implicitInputs]
   return sha256([answer.searchPath.key, answer.key, ...ofDriver, ...named, ...linkedWith].join('\0'))

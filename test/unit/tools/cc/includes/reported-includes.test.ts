@@ -33,7 +33,7 @@ describe('an include that only the preprocessor can resolve', () => {
     assert.deepEqual(paths, ['/usr/include/deep/x.h', '/usr/include/deep/y.h', '/ws/a.c'])
     assert.ok(tree.absent.includes('/ws/inc/deep'), JSON.stringify(tree.absent))
     const asked = bench.questions.filter((argv) => argv.includes('-dI')).map((argv) => argv.slice(1).join(' '))
-    assert.deepEqual(asked, ['-Iinc -DX -E -dI -w -x c a.c'])
+    assert.deepEqual(asked, ['-Iinc -DX -E -dI -fpch-preprocess -w -x c a.c'])
   })
 
   test('is asked without the options that write a file', async () => {
