@@ -1,9 +1,10 @@
 import assert from 'node:assert'
+import type { TreeFile } from '../action/input-tree.ts'
 import { untilAborted } from '../base/async/until-aborted.ts'
 import type { StatTrust } from '../base/files/stat-trust.ts'
 import { momentOf } from '../cache/cacheable.ts'
 import type { QuietTimes } from '../cache/store/quiet-times.ts'
-import type { Executor, Finished } from '../contract/action.ts'
+import type { Action, Executor, Finished } from '../contract/action.ts'
 import type { Described, Planned, RunPart, Untouched } from '../contract/tool.ts'
 import { type Call, callOf, isTypedByUser, type LauncherCall } from '../execution/calls/call.ts'
 import type { JobLog } from '../execution/calls/job-log.ts'
@@ -276,6 +277,7 @@ function record(
     unstored: isCompile ? stored : undefined,
     costMs,
     isPrivate,
+    filesRead: () => components.privacy.filesRead({ call, action }, listedInputs(action, finished)),
     askedAt: startedAt,
     ranAt: at === 'here' ? atSince : undefined,
     toolchains: action && [action.command, ...(action.alternatives ?? [])].map(({ toolchain }) => toolchain),
@@ -283,4 +285,11 @@ function record(
   })
   const details = isPrivate ? {} : { subject, miss, command }
   log.debug('a call has ended', { pid: launcher.pid, at: place.at, reason, link: planned.isLink, ...details })
+}
+
+/** Undefined if a call may have read other files than those of its action, or those that it has told `privacy` of. */
+function listedInputs(action: Action | undefined, { uncached }: Finished): readonly TreeFile[] | undefined {
+  if (uncached?.reason === 'unlisted-input') return undefined
+  if (action?.inputs?.kind === 'tree') return action.inputs.tree.files
+  return uncached === undefined ? action?.identity?.description.tree.files : undefined
 }

@@ -141,7 +141,7 @@ export class RepeatedHits {
   }
 
   #log({ call, summary, destinations, facts }: Begun, totalMs: number): void {
-    const { jobs, buildObserver } = this.#components
+    const { jobs, buildObserver, privacy } = this.#components
     const { hello, options, began } = call
     const { job, key, costMs, toolchains, pastCompile } = summary
     const [toolchain] = toolchains
@@ -172,6 +172,7 @@ export class RepeatedHits {
         output: pastCompile?.output,
         costMs,
         isPrivate: destinations === undefined,
+        filesRead: () => privacy.filesRead({ call }, facts()?.tree.files),
         askedAt: startedAt,
         toolchains,
         isScripted: !summary.isTyped || options.build !== undefined,

@@ -7,6 +7,7 @@ import type { MissReason, SharingAdvice } from '../../cache/miss-reason.ts'
 import type { ReasonWithCause, Uncached } from '../../cache/uncached.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
+import type { FilesRead } from './files-read.ts'
 
 /** Where a call's result came from. */
 export type JobPlace =
@@ -97,6 +98,8 @@ export interface CalledWith {
   readonly costMs: number
   /** Whether other machines must not learn of the call. */
   readonly isPrivate?: boolean
+  /** Collecting them takes time, and few calls are asked. */
+  readonly filesRead?: () => FilesRead
 }
 
 /** The record of one compiler call. */

@@ -3,7 +3,7 @@ import { loaded } from '../../base/data/content.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import type { CachePolicy, Executor, Job, RemotePlan } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import { nativePath } from '../privacy/call-inputs.ts'
+import { nativePath, resolvedPath } from '../privacy/call-inputs.ts'
 import type { Destinations } from '../privacy/destinations.ts'
 import { isSourceName, type SourceRecords } from '../privacy/source-records.ts'
 import type { ExecutorComponents } from './components.ts'
@@ -65,22 +65,32 @@ function privateCache(cache: CachePolicy): CachePolicy {
 
 type Components = Pick<ExecutorComponents, 'nameOf'> & { readonly sources: SourceRecords }
 
-/** Declines a guess that would send a private source, and records the sources that other guesses send. */
+/** Declines a guess that would send a file that only private compiles have read, and records the sources that other guesses send. */
 export function guessPrivacyExecutor({ sources, nameOf }: Components, inner: Executor): Executor {
   return {
     async execute(job, signal) {
-      if (job.policy.priority !== 'speculative') return inner.execute(job, signal)
+      if (job.policy.priority !== 'speculative') return inner.execute(releasingInputs(sources, job), signal)
       const { files: inputs, nonHeaders } = Tree.of(job.action.identity?.description.tree ?? { files: [] })
+      const isPrivate = sources.isAnyPrivate(() => inputs.map(resolvedPath))
+      if (isPrivate !== false) return { kind: 'declined', reason: isPrivate ? 'remote-off' : 'records-unavailable' }
       // The guessed source comes first, and may include others.
       const included = nonHeaders.filter((file) => file !== inputs[0] && isSourceName(file.path))
       const paths = [...inputs.slice(0, 1), ...included].map(({ path }) => nativePath(path))
-      const answers = paths.map((path) => sources.isPrivate(path))
-      if (answers.includes(true)) return { kind: 'declined', reason: 'remote-off' }
-      if (answers.includes(undefined)) return { kind: 'declined', reason: 'records-unavailable' }
       const onSent = (peer: PeerId) => {
         for (const path of paths) sources.noteGuess(path, nameOf(peer))
       }
       return inner.execute({ ...job, onSent }, signal)
     },
   }
+}
+
+/** Guesses begin before the build's own compile has ended, and mostly have its headers. */
+function releasingInputs(sources: SourceRecords, job: Job): Job {
+  const { inputs } = job.action
+  if (inputs?.kind !== 'tree') return job
+  const onShareable = () => {
+    sources.noteShared(() => inputs.tree.files.map((file) => [resolvedPath(file), file.digest]))
+    job.onShareable?.()
+  }
+  return { ...job, onShareable }
 }

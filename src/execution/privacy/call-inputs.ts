@@ -36,6 +36,8 @@ export class CallInputs {
   readonly #seen = new Set<unknown>()
   /** The real paths of the inputs that are not named like headers. */
   readonly files: string[] = []
+  /** The real paths of the inputs that were added by name. */
+  readonly namedFiles: string[] = []
 
   constructor(components: CallInputsComponents, cwd: string) {
     this.#components = components
@@ -80,6 +82,7 @@ export class CallInputs {
     const paths = names.map((name) => inFolder(this.#cwd, nativePath(name))).filter((path) => this.#isNew(path))
     if (paths.length === 0) return
     const real = paths.map(this.#components.files.realPath)
+    for (const path of real) this.namedFiles.push(path)
     this.#inputFolders.addFolders([...paths, ...real].map((path) => dirname(resolve(path))))
     this.#inherit(
       real.filter((path) => !HEADER.test(path)),
@@ -110,7 +113,8 @@ export class CallInputs {
   }
 }
 
-function resolvedPath({ path }: TreeFile): string {
+/** The path of a tree's file, as this platform spells it. */
+export function resolvedPath({ path }: TreeFile): string {
   return sep === '/' ? path : resolve(nativePath(path))
 }
 

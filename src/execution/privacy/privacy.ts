@@ -1,13 +1,15 @@
 import { basename, dirname, join } from 'node:path'
-import type { InputTree } from '../../action/input-tree.ts'
+import type { InputTree, TreeFile } from '../../action/input-tree.ts'
 import { AgingMap } from '../../base/collections/aging-map.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import type { Call } from '../calls/call.ts'
+import type { FilesRead } from '../calls/files-read.ts'
 import { foldersIn, type NamedPathsOf } from '../calls/named-paths.ts'
 import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
-import { CallInputs, type RecordedInputs, type RepeatedInputs } from './call-inputs.ts'
+import { CallInputs, type RecordedInputs, type RepeatedInputs, resolvedPath } from './call-inputs.ts'
 import type { BuildDestinations, Destinations } from './destinations.ts'
+import { wordsIn } from './file-parts.ts'
 import type { InputFolders } from './input-folders.ts'
 import { MARKED_BUILD, type MarkerFiles, projectRoot, withAncestors } from './marker.ts'
 import { MarkerSearch } from './marker-search.ts'
@@ -297,6 +299,25 @@ export class Privacy {
     if (checked !== undefined && unknown.length === 0) return undefined // `beforeSending` looks for new markers.
     this.#inputsOf(call).addFiles(unknown)
     return this.ofJob({ call })
+  }
+
+  /** What a call that has ended has read. `listed` are the files of its key, if that covers all of them. */
+  filesRead(job: JobSources, listed: readonly TreeFile[] | undefined): FilesRead {
+    const { files, namedPaths } = this.#components
+    const { compiler, args, cwd } = job.call.hello
+    this.#inputFoldersOf(job)
+    const { namedFiles } = this.#inputsOf(job.call)
+    const digests = new Map(namedFiles.map((path) => [path, '']))
+    for (const file of listed ?? []) digests.set(resolvedPath(file), file.digest)
+    if (listed !== undefined || this.ofJob(job) === undefined) return { digests, directories: [] }
+    const inFiles = namedPaths(compiler, args).responseFiles.flatMap((name) => wordsIn(inFolder(cwd, name)))
+    const named = foldersIn(cwd, namedPaths(compiler, [...args, ...inFiles])).map(files.realPath)
+    // An `#include` may leave those with `..`.
+    const projects = [...new Set([cwd, ...namedFiles.map(dirname)])].map((folder) => this.projectOf(folder))
+    return {
+      digests,
+      directories: [...new Set([...named, ...projects])].filter((folder) => dirname(folder) !== folder),
+    }
   }
 
   /** Whether one of these files is private, or may be. For work that belongs to no call. */

@@ -1,12 +1,14 @@
-import { extname, isAbsolute, normalize, sep } from 'node:path'
+import { extname, isAbsolute, join, normalize, sep } from 'node:path'
+import { AgingMap } from '../../base/collections/aging-map.ts'
 import { HISTORY_JOBS_MAX, HISTORY_JOBS_MAX_MS } from '../../base/limits/limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { parseSubject } from '../../base/programs/tool-names.ts'
 import { GUESSED_EXTENSIONS } from '../../base/programs/tool-programs.ts'
 import { FORMAT_VERSIONS } from '../../base/state/format-versions.ts'
 import type { Tables } from '../../base/state/tables.ts'
+import type { FilesRead } from '../calls/files-read.ts'
 import type { CalledWith, JobRecord } from '../calls/job-log.ts'
-import type { MarkerFiles } from './marker.ts'
+import { type MarkerFiles, parentOf, withAncestors } from './marker.ts'
 import type { RecordFailure } from './record-failure.ts'
 import { RecordFile, type RecordFileComponents, type RecordKind } from './record-file.ts'
 
@@ -18,7 +20,13 @@ const KIND: RecordKind = {
     `CREATE TABLE private (source TEXT NOT NULL UNIQUE) STRICT;
   CREATE TABLE guessed (source TEXT PRIMARY KEY, peer TEXT NOT NULL, at REAL NOT NULL) STRICT, WITHOUT ROWID;`,
   ],
-  indexes: [],
+  addedTables: [
+    // Up to 0.8.0, `private` had only the sources that were named on command lines, so their headers are not known.
+    `private_directories AS
+    SELECT source, rtrim(source, replace(replace(source, '/', ''), '\\', '')) AS directory FROM private`,
+    'public (path TEXT NOT NULL UNIQUE, digest TEXT NOT NULL) STRICT',
+  ],
+  indexes: ['directories_by_source ON private_directories (source)', 'by_directory ON private_directories (directory)'],
 }
 
 export interface SourceRecordsComponents extends RecordFileComponents {
@@ -31,19 +39,37 @@ export interface SentGuess {
   readonly at: number
 }
 
-/** More sources than ten browsers have. */
-const PRIVATE_SOURCES_MAX = 1_000_000
+/** More files than several browsers have. */
+const FILES_MAX = 1_000_000
+/** The headers that the compiles of a large build have in common. */
+const RECENT_FILES_MAX = 16_384
 /** As many as the history has jobs. */
 const GUESSED_SOURCES_MAX = HISTORY_JOBS_MAX
 
+const NOTHING_READ: FilesRead = { digests: new Map(), directories: [] }
+
 type Statement = readonly [text: string, ...values: (string | number)[]]
 
-/** Remembers which sources were last compiled privately, and which ones guesses have sent. Paths are absolute. */
+const ADD_PRIVATE_SOURCE = 'INSERT OR IGNORE INTO private VALUES (?)'
+const ADD_PRIVATE_INPUT = `INSERT OR IGNORE INTO private
+  SELECT ?1 WHERE NOT EXISTS (SELECT 1 FROM public WHERE path = ?1 AND digest = ?2 AND digest != '')`
+const ADD_DIRECTORY = `INSERT INTO private_directories
+  SELECT ?1, ?2 WHERE NOT EXISTS (SELECT 1 FROM private_directories WHERE source = ?1 AND directory = ?2)`
+
+/**
+ * Remembers which files only private compiles have read, and which sources guesses have sent. Paths are absolute.
+ *
+ * - `private`: the sources that were last compiled privately, and the other files that only such compiles have read.
+ * - `private_directories`: where a private source's headers may be, if they are not known. Each ends with a separator.
+ * - `public`: the files that other compiles have read while anything was private.
+ */
 export class SourceRecords {
   readonly #components: SourceRecordsComponents
   readonly #file: RecordFile<Statement>
   /** Most machines have no private source, and are spared the search for one. Undefined until that is known. */
   #hasPrivate: boolean | undefined
+  /** What was last recorded of a file, so that a header is not written again for each compile. */
+  readonly #recent = new AgingMap<string, { readonly digest: string; readonly isPrivate: boolean }>(RECENT_FILES_MAX)
 
   constructor(components: SourceRecordsComponents) {
     this.#components = components
@@ -56,31 +82,68 @@ export class SourceRecords {
     })
   }
 
-  /** A private call makes its sources private, until a build compiles them without that restriction. */
-  noteCall(
-    { subject, compile }: Pick<JobRecord, 'subject' | 'compile'>,
-    { cwd, command, isPrivate }: CalledWith,
-  ): void {
-    if (isPrivate) this.#hasPrivate = true
-    else if (this.#lacksPrivate()) return
+  /** A private call makes its inputs private, until a build reads them without that restriction. */
+  noteCall(job: Pick<JobRecord, 'subject' | 'compile' | 'probe' | 'repeated'>, called: CalledWith): void {
+    const { cwd, command, isPrivate } = called
+    if (!isPrivate && (!job.compile || this.#lacksPrivate())) return
     const pathOf = (name: string) => this.#components.files.realPath(inFolder(cwd, name))
-    const compiled = compile ? [parseSubject(subject).source] : []
-    const statement = isPrivate ? 'INSERT OR IGNORE INTO private VALUES (?)' : 'DELETE FROM private WHERE source = ?'
-    for (const name of isPrivate ? new Set([...compiled, ...command.filter(isSourceName)]) : compiled)
-      this.#file.add([statement, pathOf(name)])
-    if (isPrivate && this.#file.isAvailable) this.#file.write()
+    const compiled = job.compile ? [parseSubject(job.subject).source] : []
+    if (isPrivate)
+      this.#notePrivate(job, [...new Set([...compiled, ...command.filter(isSourceName)])].map(pathOf), called)
+    else for (const source of compiled.map(pathOf)) this.#notePublic(job, source, called)
   }
 
-  /** Undefined if that is not known. */
-  isPrivate(source: string): boolean | undefined {
+  #notePrivate({ probe }: Pick<JobRecord, 'probe'>, named: readonly string[], { filesRead }: CalledWith): void {
+    const { digests, directories } = filesRead?.() ?? NOTHING_READ
+    // A response file may name the source. A call without one, such as a link, reads nothing that a guess would send.
+    const sources = named.length > 0 ? named : [...digests.keys()].filter(isSourceName)
+    if (sources.length === 0) return
+    this.#hasPrivate = true
+    for (const source of sources) {
+      this.#file.add([ADD_PRIVATE_SOURCE, source])
+      this.#recent.delete(source)
+      // No build compiles a configure test again, which would release its directories.
+      for (const directory of probe ? [] : directories) this.#file.add([ADD_DIRECTORY, source, join(directory, sep)])
+    }
+    for (const [path, digest] of digests) {
+      const last = this.#recent.get(path)
+      if (sources.includes(path) || (last?.digest === digest && (last.isPrivate || digest !== ''))) continue
+      this.#recent.set(path, { digest, isPrivate: true })
+      this.#file.add([ADD_PRIVATE_INPUT, path, digest])
+    }
+    if (this.#file.isAvailable) this.#file.write()
+  }
+
+  #notePublic({ repeated }: Pick<JobRecord, 'repeated'>, source: string, { filesRead }: CalledWith): void {
+    // The inputs of a repeated hit would have to be read from its record.
+    if (repeated && this.#file.read((tables) => includesPrivate(tables, [source])) === false) return
+    this.#file.add(['DELETE FROM private_directories WHERE source = ?', source])
+    this.noteShared(() => new Map([[source, ''], ...(filesRead?.() ?? NOTHING_READ).digests]))
+  }
+
+  /** Releases the files of a compile that is not private. */
+  noteShared(digests: () => Iterable<readonly [path: string, digest: string]>): void {
+    if (this.#lacksPrivate()) return
+    for (const [path, digest] of digests()) {
+      const last = this.#recent.get(path)
+      if (last?.digest === digest && !last.isPrivate) continue
+      this.#recent.set(path, { digest, isPrivate: false })
+      this.#file.add(['DELETE FROM private WHERE source = ?', path])
+      this.#file.add(['REPLACE INTO public VALUES (?, ?)', path, digest])
+    }
+  }
+
+  /** Whether only private compiles have read, or may have read, one of these real paths. Undefined if that is not known. */
+  isAnyPrivate(paths: () => readonly string[]): boolean | undefined {
     if (this.#lacksPrivate()) return false
-    const path = this.#components.files.realPath(source)
-    if (this.#file.isAvailable && this.#file.unwritten.some(([, changed]) => changed === path)) this.#file.write()
-    return this.#file.read((tables) => tables.all('SELECT 1 FROM private WHERE source = ?', path).length > 0)
+    if (this.#file.isAvailable && this.#file.unwritten.length > 0) this.#file.write()
+    const doubtful = paths().filter((path) => this.#recent.get(path)?.isPrivate !== false)
+    return this.#file.read((tables) => includesPrivate(tables, doubtful))
   }
 
   #lacksPrivate(): boolean {
-    this.#hasPrivate ??= this.#file.read((tables) => tables.all('SELECT 1 FROM private LIMIT 1').length > 0)
+    const query = 'SELECT 1 FROM private UNION ALL SELECT 1 FROM private_directories LIMIT 1'
+    this.#hasPrivate ??= this.#file.read((tables) => tables.all(query).length > 0)
     return this.#hasPrivate === false && this.#file.isAvailable
   }
 
@@ -107,11 +170,27 @@ export class SourceRecords {
   }
 }
 
+function includesPrivate(tables: Tables, paths: readonly string[]): boolean {
+  const among = (table: string, column: string, values: readonly string[]) =>
+    tables
+      .all(
+        `SELECT DISTINCT ${column} FROM ${table} WHERE ${column} IN (SELECT value FROM json_each(?))`,
+        JSON.stringify(values),
+      )
+      .map((row) => String(row[column]))
+  if (among('private', 'source', paths).length > 0) return true
+  const around = Array.from(withAncestors(paths.map(parentOf)), (directory) => join(directory, sep))
+  const directories = among('private_directories', 'directory', around)
+  const below = [...new Set(paths)].filter((path) => directories.some((directory) => path.startsWith(directory)))
+  return below.length > 0 && among('public', 'path', below).length < below.length
+}
+
 function prune(tables: Tables, now: number): void {
   tables
     .get('DELETE FROM guessed WHERE at < ? OR at <= (SELECT at FROM guessed ORDER BY at DESC LIMIT 1 OFFSET ?)')
     .run(now - HISTORY_JOBS_MAX_MS, GUESSED_SOURCES_MAX)
-  tables.get('DELETE FROM private WHERE rowid <= (SELECT max(rowid) FROM private) - ?').run(PRIVATE_SOURCES_MAX)
+  for (const table of ['private', 'private_directories', 'public'])
+    tables.get(`DELETE FROM ${table} WHERE rowid <= (SELECT max(rowid) FROM ${table}) - ?`).run(FILES_MAX)
 }
 
 /** Whether a file is named like a source, and not like a header. */

@@ -148,6 +148,29 @@ add_library(extra OBJECT EXCLUDE_FROM_ALL other.cc)`
       assert.match(await why('plain.c'), /Sent as a guess/)
     })
 
+    // The second compile runs untouched, so the node does not learn its headers.
+    for (const option of ['-O1', '-fsyntax-only']) {
+      test(`guesses no file that only a private compile with ${option} has read`, async (t) => {
+        const cwd = projectOf(t, {
+          Makefile: `all: first.o pause table.o demo.o tuned.o\npause: ; ${PAUSE}; false\n`,
+          'licence.c': '#include "table.c"\n#include "lib/key.h"',
+          'table.c': 'int table;',
+          'demo.c': '#include "lib/key.h"',
+          'lib/key.h': 'extern int key;',
+        })
+        const isGuessed = async (name: string) =>
+          /Sent as a guess/.test((await runCommand([HG, 'why', join(cwd, name)], { cwd, env })).stdout)
+        const guessed = () => Promise.all(['table.c', 'demo.c', 'tuned.c'].map(isGuessed))
+        await mustRun([...HGBUILD, '--no-remote', 'gcc', option, '-c', 'licence.c'], { cwd, env })
+        await mustRun([...HGBUILD, 'gcc', '-S', 'tuned.c'], { cwd, env })
+        await pausedBuild([...HGBUILD, 'make'], { cwd, env, guesses: 1 })
+        assert.deepEqual(await guessed(), [false, false, true])
+        await mustRun([...HGBUILD, 'gcc', '-S', 'licence.c'], { cwd, env })
+        await pausedBuild([...HGBUILD, 'make', '-B', 'CFLAGS=-O1'], { cwd, env, guesses: 3 })
+        assert.deepEqual(await guessed(), [true, true, true])
+      })
+    }
+
     test('of a script is looked ahead from the recipes of another worktree', async (t) => {
       const script = `gcc -c first.c; ${PAUSE}; gcc -DTUNED -c tuned.c; gcc -O1 -c plain.c`
       await pausedBuild([...HGBUILD, 'sh', '-c', script], { cwd: projectOf(t, {}), env })

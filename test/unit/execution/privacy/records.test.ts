@@ -72,7 +72,8 @@ test('whether a source is private is unknown on a full disk, and is known again 
   const disk = recordDisk(t)
   const sources = new SourceRecords({ ...disk, files })
   writeFileSync(join(disk.folder, 'own.c'), '')
-  const answers = () => ['own.c', 'open.c'].map((name) => sources.isPrivate(join(disk.folder, name)))
+  const answers = () =>
+    ['own.c', 'open.c'].map((name) => sources.isAnyPrivate(() => [files.realPath(join(disk.folder, name))]))
   const compile = (isPrivate: boolean) =>
     sources.noteCall({ subject: 'own.c', compile: true }, { cwd: disk.folder, command: [], costMs: 0, isPrivate })
   assert.deepEqual(answers(), [false, false])
@@ -84,6 +85,59 @@ test('whether a source is private is unknown on a full disk, and is known again 
   assert.deepEqual(answers(), [true, false])
   compile(false)
   assert.deepEqual(answers(), [false, false])
+})
+
+function sourceRecords(t: TestContext) {
+  const disk = recordDisk(t)
+  const at = (name: string) => join(disk.folder, name)
+  let sources = new SourceRecords({ ...disk, files })
+  return {
+    at,
+    restart() {
+      sources.stop()
+      sources = new SourceRecords({ ...disk, files })
+    },
+    compile(kind: 'private' | 'public', source: string, read: Record<string, string>, repeated = false) {
+      const digests = new Map(Object.entries(read).map(([name, digest]) => [at(name), digest]))
+      const filesRead = () => ({ digests, directories: [] })
+      const called = { cwd: disk.folder, command: [], costMs: 0, isPrivate: kind === 'private', filesRead }
+      sources.noteCall({ subject: source, compile: true, repeated }, called)
+    },
+    privateAmong: (...names: string[]) => names.filter((name) => sources.isAnyPrivate(() => [at(name)])),
+  }
+}
+
+test('a header is private until another compile has read the same contents, also after a restart', (t) => {
+  const { compile, restart, privateAmong } = sourceRecords(t)
+  const headers = ['own.h', 'common.h']
+  compile('private', 'own.c', { 'own.h': '1', 'common.h': '1' }, true)
+  restart()
+  assert.deepEqual(privateAmong(...headers), headers)
+  compile('public', 'open.c', { 'common.h': '1' })
+  restart()
+  compile('private', 'own.c', { 'own.h': '1', 'common.h': '1' })
+  assert.deepEqual(privateAmong(...headers), ['own.h'])
+  compile('private', 'own.c', { 'own.h': '1', 'common.h': '2' })
+  assert.deepEqual(privateAmong(...headers), headers)
+  compile('public', 'own.c', { 'own.h': '1', 'common.h': '2' }, true)
+  assert.deepEqual(privateAmong('own.c', ...headers), [])
+})
+
+test('the headers of a private source that 0.8.0 has recorded may be anywhere below its directory', (t) => {
+  const { at, compile, restart, privateAmong } = sourceRecords(t)
+  privateAmong('any.h')
+  restart()
+  const database = new DatabaseSync(at('sources.sqlite'))
+  database.exec('DROP TABLE private_directories; DROP TABLE public')
+  database.prepare('INSERT INTO private VALUES (?)').run(at('own/own.c'))
+  database.close()
+  const headers = ['own/own.h', 'own/sub/common.h', 'owner.h']
+  assert.deepEqual(privateAmong(...headers), ['own/own.h', 'own/sub/common.h'])
+  compile('public', 'open.c', { 'own/sub/common.h': '1' })
+  restart()
+  assert.deepEqual(privateAmong(...headers), ['own/own.h'])
+  compile('public', join('own', 'own.c'), {})
+  assert.deepEqual(privateAmong(...headers), [])
 })
 
 /** The result `aa` is from a marked project, `bb` from another, and `cc` is a peer's. */
