@@ -70,3 +70,27 @@ test('a failed query for the search path is repeated as soon as its cause is gon
   await flushNodes(folder)
   assert.equal(await folder.repeatedBy(command), 1)
 })
+
+test('without tracing, directories share the answer for an absolute sysroot, but not for a relative one', async (t) => {
+  const files = ['1', '2', '3'].flatMap((name) => [
+    [`${name}/a.c`, '#include <a.h>\nint a = A;\n'],
+    [`${name}/root/usr/${name === '1' ? 'local/' : ''}include/a.h`, `#define A ${name}\n`],
+  ])
+  const folder = new RepeatFolder(t, Object.fromEntries(files), UNCHECKED)
+  await folder.shell(`${refusing(folder.path, ['ptrace']).join(' ')} hg node start --detach`)
+  await nodesReady(folder)
+  const objects = () => folder.take('1/a.o', '2/a.o', '3/a.o')
+  for (const [sysroot, repeated] of [
+    [`${folder.path}/1/root`, 2],
+    ['root', 0],
+  ] as const) {
+    folder.write('build.sh', `for each in 1 2 3; do env -C $each clang-19 --sysroot=${sysroot} -c a.c; done\n`)
+    await folder.run('sh', '-e', 'build.sh')
+    const plain = objects()
+    await folder.repeatedBy('hgbuild sh -e build.sh')
+    assert.deepEqual(objects(), plain)
+    await flushNodes(folder)
+    assert.equal(await folder.repeatedBy('hgbuild sh -e build.sh'), repeated, sysroot)
+    assert.deepEqual(objects(), plain)
+  }
+})

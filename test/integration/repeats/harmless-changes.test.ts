@@ -52,6 +52,23 @@ test('another kind of terminal matters only to records with warnings', { skip },
   assert.equal(await shown(compile('clang', 'old.c')), await shown('clang -c old.c'))
 })
 
+test("clang-tidy's records survive a harmless variable, but not one that names a path", {
+  skip: programsMissing('clang-tidy'),
+}, async (t) => {
+  const sources = { 'a.c': 'int a;\n', 'b.c': 'int b;\n', 'c.c': 'int c;\n' }
+  const folder = new RepeatFolder(t, { ...sources, '.clang-tidy': 'Checks: -*,bugprone-branch-clone\n' }, UNCHECKED)
+  const check = (job: string, source: string) => `JOB=${job} hgbuild clang-tidy ${source} --`
+  for (const source of Object.keys(sources)) await folder.assertRepeated(check('1', source), 1)
+  for (const [job, source, repeated] of [
+    ['2', 'b.c', 1],
+    ['/sdk', 'c.c', 0],
+  ] as const) {
+    await folder.shell(check(job, 'a.c'))
+    await flushNodes(folder)
+    assert.equal(await folder.repeatedBy(check(job, source)), repeated, job)
+  }
+})
+
 test('records survive a new container, unless a file differs there', {
   skip: skip || namespacesMissing(),
 }, async (t) => {

@@ -5,7 +5,9 @@ import { sha256 } from '../../../base/data/digest.ts'
 import { QUERY_RETRY_MS, SEARCH_ANSWERS_MAX, SEARCH_PATHS_MAX } from '../../../base/limits/limits.ts'
 import { absolutePath } from '../../../base/paths/file-name.ts'
 import { isAmongDrives } from '../../../base/paths/windows-path.ts'
+import { noting } from '../../../inputs/dependencies.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
+import { Variables } from '../../../inputs/variables.ts'
 import type { CompilerFamily, ToolchainId } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { comparedVariables } from '../calls/environment.ts'
@@ -15,7 +17,7 @@ import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sdkSettings } from '../preprocessed/sdk.ts'
 import { AnswerChecks } from '../toolchain/answer-checks.ts'
-import { SELECTS_INSTALLATION } from '../toolchain/driver-decision.ts'
+import { namesRelativePath } from '../toolchain/drivers.ts'
 import { QueryCache } from '../toolchain/query-cache.ts'
 import { buildSearchPath } from './build-search-path.ts'
 import {
@@ -148,8 +150,7 @@ export class SearchPaths {
   #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions): Reported | Promise<Reported> {
     const { toolchain, driver, language, cwd, env, pass } = query
     const drive = isAmongDrives(cwd) ? cwd.slice(0, '/C:'.length) : ''
-    const namesPaths = targetArgs.some((arg) => /[\\/]/.test(arg) || SELECTS_INSTALLATION.test(arg))
-    const where = namesPaths || isRelative(driver) ? cwd : drive
+    const where = namesRelativePath(targetArgs) || isRelative(driver) ? cwd : drive
     const key = JSON.stringify([
       toolchain,
       driver,
@@ -250,8 +251,16 @@ function queryKey(query: SearchPathQuery): string {
   )
 }
 
-/** Only a compiler's driver is asked for the effect of the environment. For other programs, any path in it counts. */
+/**
+ * Only a compiler's driver is asked for the effect of the environment. For other programs, any path in it counts. A call
+ * record serves another environment once the node has found the same paths in that.
+ */
 function queryVariables({ env, processes }: SearchPathQuery): string {
   if (processes === undefined) return ''
-  return sha256(JSON.stringify(comparedVariables(env).filter(([, value]) => isAbsolute(value))))
+  const variables = comparedVariables(Variables.unnoted(env))
+  const digest = sha256(JSON.stringify(variables.filter(([, value]) => isAbsolute(value))))
+  const harmless = noting()?.harmlessEnvironment
+  harmless?.queries.push(digest)
+  for (const [name] of variables) harmless?.variables.add(name)
+  return digest
 }

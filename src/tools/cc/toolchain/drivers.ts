@@ -144,17 +144,18 @@ function environmentOf({ toolchain, env }: DriverCall, variables: Variables = {}
   return Object.fromEntries(all.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])))
 }
 
-/** Whether the driver is told to look into a directory that depends on the working directory. */
+/** Whether the driver is told to look into a directory that depends on the working directory, as `/proc/self/cwd` does. */
 export function namesRelativePath(args: readonly string[], variables: Variables = {}): boolean {
   const named = args.flatMap((arg, at) => {
     const value = NAMES_DIRECTORY.exec(arg)?.[1]
     return value === undefined ? [] : value || (args[at + 1] ?? '')
   })
   const listed = Object.values(variables).flatMap((value) => value?.split(delimiter) ?? [])
-  return [...named, ...listed].some((path) => !isAbsolute(path))
+  return [...named, ...listed].some((path) => !isAbsolute(path) || path.startsWith('/proc/'))
 }
 
-const NAMES_DIRECTORY = /^-(?:-sysroot|isysroot|-gcc-toolchain|-gcc-install-dir|resource-dir|-config(?==))=?(.*)/
+const NAMES_DIRECTORY =
+  /^-(?:-sysroot|isysroot|iprefix|stdlib\+\+-isystem|-gcc-toolchain|-gcc-install-dir|resource-dir|-config(?==))=?(.*)/
 
 function readsFromWorkingDirectory({ stderr, files }: DriverRun): boolean {
   return mentionsSpecs(stderr) && files.read.some((path) => !stderr.includes(`Reading specs from ${path}`))
