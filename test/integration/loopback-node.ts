@@ -6,7 +6,7 @@ import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { askNode, nodesReady } from '../lab/nodes.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 
-const HG = join(import.meta.dirname, '../../bin/hg')
+const BIN = join(import.meta.dirname, '../../bin')
 /** Longer than any file of tests takes. */
 const RUN_MAX_MS = 1_800_000
 
@@ -24,13 +24,17 @@ export interface LoopbackNodeInit {
   /** A command that starts the node, such as `unshare`. */
   readonly prefix?: readonly string[]
   readonly meshKey?: string
+  /** The `bin` directory of another version. */
+  readonly bin?: string
+  /** After this time the node is killed. */
+  readonly runMaxMs?: number
 }
 
 /** Starts one with its state in `folder`, as a peer of `others`. Returns once they are all ready. */
 export async function startLoopbackNode(
   folder: string,
   name: string,
-  { others = [], flags = [], prefix = [], meshKey }: LoopbackNodeInit = {},
+  { others = [], flags = [], prefix = [], meshKey, bin = BIN, runMaxMs = RUN_MAX_MS }: LoopbackNodeInit = {},
 ): Promise<LoopbackNode> {
   const home = join(folder, name)
   mkdirSync(home)
@@ -38,8 +42,8 @@ export async function startLoopbackNode(
   if (meshKey !== undefined) writeFileSync(join(home, 'mesh.key'), meshKey, { mode: 0o600 })
   const env = { ...machineEnvironment(), HG_HOME: home, HG_PORT: '0', HG_HTTP_PORT: '0', HG_MDNS: 'off' }
   const peers = others.flatMap(({ status }) => ['--peer', `127.0.0.1:${status.port}`])
-  const argv = [...prefix, HG, 'node', 'start', '--name', name, ...peers, ...flags]
-  const running = startCommand(argv, { env, log: join(folder, `${name}.log`), timeoutMs: RUN_MAX_MS })
+  const argv = [...prefix, join(bin, 'hg'), 'node', 'start', '--name', name, ...peers, ...flags]
+  const running = startCommand(argv, { env, log: join(folder, `${name}.log`), timeoutMs: runMaxMs })
   try {
     await nodesReady(home, ...others.filter((other) => other.running.alive()))
     return { env, running, status: await askNode(home, 'status', isNodeStatus) }

@@ -52,7 +52,7 @@ function textOf(scenario: Scenario, path: string, parted: string): Cut {
 }
 
 /** Leaves out ever smaller runs of parts, as long as what is left fails. Twins among them do no harm: it goes by place. */
-async function fewest(
+export async function fewest(
   parts: readonly string[],
   fail: (left: readonly string[]) => Promise<boolean>,
   isOver: () => boolean,

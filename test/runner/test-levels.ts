@@ -60,7 +60,7 @@ export const LEVELS: readonly Level[] = [
     name: 'integration',
     what: 'whole programs on this machine',
     commands: [
-      ...filesOf('integration', 'random-projects'),
+      ...filesOf('integration', 'random-projects', 'chains'),
       onLargeMachine(ORACLE, ['--test-name-pattern=shipping trees'], [`HG_ORACLE_EVERY=${RUNS_SLOW_TESTS ? 1 : 9}`]),
       onLargeMachine(
         'test/random-projects/random-projects.test.ts',

@@ -1,5 +1,6 @@
 import { installAppleLinker } from './apple-linker.ts'
 import { condaForgeObstacle, installBuildTools } from './build-tools.ts'
+import { chainToolsObstacle, installChainTools } from './chain-tools.ts'
 import { installCommandLineTools } from './command-line-tools.ts'
 import { installCuda } from './cuda-toolkit.ts'
 import { CURRENT_LLVM } from './current-llvm.ts'
@@ -60,6 +61,12 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   '/usr/lib/llvm-19/include/clang/Driver/Options.inc': ['libclang-19-dev', INTEGRATION],
   clazy: ['clazy', INTEGRATION],
   '/usr/share/doc/gcc-12-plugin-dev': ['gcc-12-plugin-dev', INTEGRATION],
+  fakeroot: ['fakeroot', INTEGRATION],
+  valgrind: ['valgrind', INTEGRATION],
+  bear: ['bear', INTEGRATION],
+  'musl-gcc': ['musl-tools', INTEGRATION],
+  '/usr/share/doc/busybox-static': ['busybox-static', INTEGRATION],
+  go: ['golang-go', INTEGRATION],
   mold: ['mold', INTEGRATION],
   'aarch64-linux-gnu-gcc': ['gcc-aarch64-linux-gnu libc6-dev-arm64-cross', BOTH],
   'arm-none-eabi-gcc': ['gcc-arm-none-eabi libnewlib-dev picolibc-arm-none-eabi', INTEGRATION],
@@ -109,6 +116,12 @@ const TOOLS: readonly Requirement[] = [
   { name: 'pip and uv', levels: BOTH, install: installPipAndUv, obstacle: condaForgeObstacle },
   { name: 'nvcc', levels: INTEGRATION, install: installCuda, obstacle: condaForgeObstacle },
   { name: 'MinIO', levels: INTEGRATION, install: installStorageTools, obstacle: condaForgeObstacle },
+  {
+    name: 'an older glibc, a 32-bit glibc, Open MPI and sudo',
+    levels: INTEGRATION,
+    install: installChainTools,
+    obstacle: chainToolsObstacle,
+  },
   { name: "Apple's ld64", levels: ['lan'], install: installAppleLinker, obstacle: condaForgeObstacle },
   {
     name: 'Debian 13 for x64 and arm64',
