@@ -228,6 +228,21 @@ suite('with a mesh key, a compile with an unlisted option', { skip }, () => {
     await at.expect(`${command} b.c`, 'local cache')
   })
 
+  test('nor one for which it missed a directory that the option adds, and that its driver examines anyway', async () => {
+    const at = project({
+      'a.c': 'int a;\n',
+      'b.c': '#include <value.h>\nint b = VALUE;\n',
+      'root/usr/include/value.h': '#define VALUE 1\n',
+      'root/libx32/other.h': '',
+    })
+    // Debian's clang examines /usr/local/include despite the sysroot, so the worker needs that too.
+    const command = `clang --sysroot=${at.cwd}/root -idirafter /usr/local/include -Xclang -isystem -Xclang root/libx32 -c`
+    await at.expect(`${command} a.c`, 'local')
+    await at.expect(`${command} b.c`, 'peer cache')
+    at.write('root/libx32/value.h', '#define VALUE 2\n')
+    await at.expect(`${command} b.c`, 'local cache')
+  })
+
   test('stays local if it expands a fixed date, while the next source still goes to the worker', async () => {
     const at = project({ 'date.c': 'char date[] = __DATE__;\n' })
     const [command, env] = ['gcc --unsigned-char -Isecond -c', { SOURCE_DATE_EPOCH: '1000000' }]

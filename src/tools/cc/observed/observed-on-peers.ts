@@ -30,7 +30,7 @@ import type { PackedTree } from '../plans/tree-packer.ts'
 import { baselineArgs, beyondBaseline } from './baseline.ts'
 import type { CcObserving, PortableOptions } from './components.ts'
 import { OBSERVED_ON_WORKER } from './observable-options.ts'
-import { firstBeyondTree, withProbedDirectories } from './tree-coverage.ts'
+import { firstBeyondTree, namedDirectories, probedDirectories, withDirectories } from './tree-coverage.ts'
 
 type Components = CcComponents & CcObserving
 
@@ -66,17 +66,21 @@ export async function distributionOf(
   const invocation = await portableInvocation(components, compile)
   if (invocation === undefined) return undefined
   const parsed = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })
+  const unlisted = argsOf(unlistedAmong(invocation.options))
   const pack = async (): Promise<Prepared | undefined> => {
     const tree = await parsed.scan({ timeSlice: call.timeSlice })
     // Even for a fixed date, the C library reads the time zone's file, which a worker lacks.
     if (!tree?.distributable || tree.timeMacros?.usesDate || tree.timeMacros?.usesTime) return undefined
     const baseline = await baselines.of(observed.command, baselineArgs(invocation))
-    const { checksDirectoryFirst } = FAMILIES[invocation.family].includes
-    return baseline && { tree: checksDirectoryFirst ? withProbedDirectories(table, tree) : tree, baseline }
+    if (baseline === undefined) return undefined
+    const probed = FAMILIES[invocation.family].includes.checksDirectoryFirst ? probedDirectories(tree) : []
+    // If the driver examines such a directory anyway, the worker would leave its failed lookup out of the log.
+    const named = namedDirectories(table, unlisted, call.hello.cwd)
+    return { tree: withDirectories(table, tree, [...probed, ...named]), baseline }
   }
   let packing: ReturnType<typeof pack> | undefined
   const prepare = () => (packing ??= pack())
-  const key = JSON.stringify([toolchain.id, baselineArgs(invocation), argsOf(unlistedAmong(invocation.options))])
+  const key = JSON.stringify([toolchain.id, baselineArgs(invocation), unlisted])
   const shown = portableOptions.get(key)
   const isLost = (name: string) => call.env.has(name) && name !== 'PWD' && !isShippedVariable(`${name}=`)
   const maySend = shown !== undefined && !namesAmong(shown.variables, 'variable').some(isLost)

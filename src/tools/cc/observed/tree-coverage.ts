@@ -1,3 +1,4 @@
+import { posix } from 'node:path'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { folderRoute } from '../../../inputs/routes.ts'
 import type { Access } from '../../../observer/observer-log.ts'
@@ -24,15 +25,28 @@ export function firstBeyondTree(
   })
 }
 
+/** The directories in which the scanner has found nothing. A tree omits them. */
+export function probedDirectories(packed: PackedTree): readonly string[] {
+  return packed.inputs().probed.map(({ folder }) => folder.path)
+}
+
+/** The directories that some arguments name, also as in `-isystem/opt/rocm` and `-Wp,-Isdk`. */
+export function namedDirectories(table: PathTable, args: readonly string[], cwd: string): readonly string[] {
+  const pass = table.passes.begin()
+  return args
+    .flatMap((arg) => arg.split(/[,=]/))
+    .map((part) => posix.resolve(cwd, part.replace(/^-(?:I|isystem|iquote|idirafter|[\w-]+)/, '')))
+    .filter((path) => table.folderIdentity(path, pass) !== undefined)
+}
+
 /**
- * Adds the directories in which the scanner has found nothing. A tree omits them, and clang would then stop at the missing
- * directory, without showing which file it wanted there.
+ * Adds directories, without their contents. A compiler would stop at a missing directory,
+ * without showing which file it wanted there.
  */
-export function withProbedDirectories(table: PathTable, packed: PackedTree): PackedTree {
+export function withDirectories(table: PathTable, packed: PackedTree, paths: readonly string[]): PackedTree {
   const pass = table.passes.begin()
   const gathered = new GatheredTree(table.newMark())
-  for (const path of new Set(packed.inputs().probed.map(({ folder }) => folder.path)))
-    gathered.enter(folderRoute(table, table.folder(path), pass))
+  for (const path of new Set(paths)) gathered.enter(folderRoute(table, table.folder(path), pass))
   const { files, links, folders, absent } = packed.shipment.tree
   const added = gathered.done()
   const tree = {
