@@ -15,6 +15,9 @@ const STARTERS = Object.values(TOOL_PROGRAMS).flatMap<string>(({ startedBy }) =>
 /** Their wrappers bring the library and the user's PATH back after a program without the library, such as a task runner. */
 export const WRAPPED_BUILD_TOOLS = [...WRAPPED_BUILD_SYSTEMS, ...STARTERS.filter((name) => !name.endsWith('*'))]
 
+/** They write down where they have found the compiler, so their wrappers start them with the user's PATH and no library. */
+export const COMPILE_RECORDERS: readonly string[] = ['bear']
+
 /**
  * Programs that start other programs during builds, with an optional version suffix (`python3.12`, `cmake3`). Our
  * library (preload.ts) is loaded only into these and the user's own command, never into compilers or a project's tests.

@@ -20,7 +20,7 @@ import { realName } from '../../base/launcher/wrapper-record.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
 import type { Random } from '../../base/random.ts'
 import { moduleScanners } from '../cc/compiler-programs.ts'
-import { isRunByTool, WRAPPED_BUILD_TOOLS } from './build-tools.ts'
+import { COMPILE_RECORDERS, isRunByTool, WRAPPED_BUILD_TOOLS } from './build-tools.ts'
 import { isWrappedName } from './compiler-commands.ts'
 import { compilerAt, compilersToWrap } from './compilers-in-path.ts'
 import { compilersRoot, compilersRoots } from './compilers-root.ts'
@@ -120,7 +120,9 @@ export class CompilersFolder {
     const { file: launcher, preload: library } = this.#launcher
     if (library === undefined) return undefined
     const [folder = ''] = led.split(delimiter)
-    const inPath = [...readRecord(folder).keys()].filter((name) => isWrappedName(name))
+    const inPath = [...readRecord(folder).keys()].filter(
+      (name) => isWrappedName(name) || COMPILE_RECORDERS.includes(basename(name)),
+    )
     const wrappers = new Map(inPath.map((name) => [sep + name, join(folder, name)]))
     for (const compiler of named) {
       const wrapper = wrappers.has(compiler) ? undefined : this.wrapper(compiler)
@@ -146,7 +148,7 @@ export class CompilersFolder {
   /** Build tools record what they find in PATH. Their wrappers start them with the user's own (call.c). */
   #buildToolsIn(path: string, preloaded: readonly string[]): Wrappers {
     const isPreloadable = (name: string) => isRunByTool(name, new Set(), { path, cwd: '/' })
-    const names = this.#hasLinks() ? ['cmake', ...preloaded.filter(isPreloadable)] : []
+    const names = this.#hasLinks() ? ['cmake', ...COMPILE_RECORDERS, ...preloaded.filter(isPreloadable)] : []
     return new Map(
       names.flatMap((name) => {
         const found = findProgram(name, path)
