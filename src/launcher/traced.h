@@ -1,6 +1,6 @@
 /*
  * A tracer such as strace or proot may record the files that a compiler opens, or show it other ones. So the compiler has to
- * run in the traced process. Mirrored in src/base/system/traced.ts.
+ * run in the traced process. src/base/system/traced.ts does the same, but only for tracers that /proc shows.
  */
 #ifndef HG_TRACED_H
 #define HG_TRACED_H

@@ -46,7 +46,8 @@ export async function judge(container: Container, chain: Chain): Promise<Verdict
   const warm = await run('hgbuild')
   const help = { remote, cached: warm.cached > 0 }
   const isHelpMissing = shouldGetHelp(chain) && !failsByItself(plain) && !((remote || primed) && help.cached)
-  const missing = { what: 'help', how: `is missing: ${cold.remote} compiles on the worker, then ${warm.cached} hits` }
+  const places = ({ remote, cached, reasons }: Outcome) => `${remote} on the worker, ${cached} cached (${reasons})`
+  const missing = { what: 'help', how: `is missing: ${places(cold)}, then ${places(warm)}` }
   return { plain, differences: [...(await compare('warm', warm)), ...(isHelpMissing ? [missing] : [])], help }
 }
 

@@ -1,6 +1,6 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fields, number } from '../../src/base/data/shape.ts'
+import { isStats } from '../../src/status/job-listing.ts'
 import { linesOf } from '../builds/unlike-lines.ts'
 import { type FolderSnapshot, folderSnapshot, PROJECT_TIME_MS } from '../integration/oracle/folder-snapshot.ts'
 import { BIN } from '../integration/unchecked-paths/tested-node.ts'
@@ -27,13 +27,13 @@ export interface Outcome {
   /** The numbers of compiles that the worker ran, and that the cache answered. */
   readonly remote: number
   readonly cached: number
+  /** Why other calls ran locally. */
+  readonly reasons: readonly string[]
 }
 
 /** However busy the machine, a build takes less unless it hangs. */
 const BUILD_MAX_MS = 90_000
 const DIRECTORIES = ['work/project', 'work/sdk', 'work/sdk-next', 'work/tmp', 'records']
-
-const isStats = fields({ remote: number, cached: number })
 
 /** Builds the project from scratch. A plain build has the same chain without `hgbuild`. */
 export async function runChain(
@@ -81,6 +81,7 @@ export async function runChain(
     processes,
     remote: stats.remote - statsBefore.remote,
     cached: stats.cached - statsBefore.cached,
+    reasons: Object.keys(stats.byReason).filter((reason) => stats.byReason[reason] !== statsBefore.byReason[reason]),
   }
 }
 

@@ -9,7 +9,8 @@ import { programsMissing } from '../../lab/support.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { ComparedProject, HGBUILD } from './compared-project.ts'
 
-const skip = (process.platform !== 'linux' && 'only Linux has them') || programsMissing('gcc', 'strace', 'proot')
+const skip =
+  (process.platform !== 'linux' && 'only Linux has them') || programsMissing('gcc', 'strace', 'proot', 'bwrap')
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-tracers-')))
 after(() => rmSync(root, { recursive: true, force: true }))
 
@@ -59,6 +60,14 @@ suite('under another program’s tracer', { skip }, () => {
     assert.ok(sawCompiler())
     const why = await runCommand([join(HGBUILD, '../hg'), 'why', 'a.c'], { cwd: at.cwd, env: node.env })
     assert.match(why.stdout, /HG_IGNORE_TRACER/)
+  })
+
+  test('a tracer counts also outside the PID namespace of the compile', async () => {
+    const sandbox = ['bwrap', '--dev-bind', '/', '/', '--unshare-pid', '--proc', '/proc']
+    const at = await cachedProject()
+    await at.expect(COMPILE, 'cache', { prefix: sandbox })
+    await messagesOf([...STRACE, ...sandbox, HGBUILD, ...COMPILE.split(' ')], at)
+    assert.ok(sawCompiler())
   })
 
   test('the launcher for Node.js gets no hit either', async () => {
