@@ -66,8 +66,8 @@ export const LINKS: Readonly<Record<string, Link>> = {
   },
   'bwrap-old-glibc': oldRoot('bwrap', '--dev-bind', '@/../old-glibc', '/'),
   'chroot-old-glibc': oldRoot('/usr/sbin/chroot', '@/../old-glibc', ...IN_PROJECT),
-  'bwrap-musl': { words: ['bwrap', '--dev-bind', '@/../musl', '/', ...BACK_FROM_MUSL], groups: ['root', 'preload'] },
-  'chroot-musl': { words: ['/usr/sbin/chroot', '@/../musl', ...BACK_FROM_MUSL], groups: ['root', 'preload'] },
+  'bwrap-musl': throughMusl('bwrap', '--dev-bind', '@/../musl', '/'),
+  'chroot-musl': throughMusl('/usr/sbin/chroot', '@/../musl'),
 
   proot: { ...tracer('proot'), groups: ['tracer', 'root'] },
   'proot-other-headers': { ...tracer('proot', '-b', '@/work/sdk-next:@/work/sdk'), groups: ['tracer', 'root'] },
@@ -78,7 +78,8 @@ export const LINKS: Readonly<Record<string, Link>> = {
     ...tracer('gdb', '-nx', '-readnever', '-batch-silent', '-return-child-result', '-ex', 'run', '--args', 'env'),
     stopsHelp: OF_ONE_PROCESS,
   },
-  valgrind: { words: VALGRIND, groups: ['tracer', 'setuid'] },
+  // The program that it starts has valgrind's libraries in LD_PRELOAD.
+  valgrind: { words: VALGRIND, groups: ['tracer', 'setuid'], stopsHelp: ['compiler'] },
   'valgrind-children': {
     words: [...VALGRIND, '--trace-children=yes', `--trace-children-skip=${LARGE_PROGRAMS}`],
     groups: ['tracer', 'preload', 'setuid'],
@@ -153,6 +154,11 @@ function tracer(...words: readonly string[]): Link {
 /** That root has no Node, and its own /usr. */
 function oldRoot(...words: readonly string[]): Link {
   return { words, groups: ['root', 'preload'], places: BELOW_HGBUILD, stopsHelp: BELOW_HGBUILD, entersOldRoot: true }
+}
+
+/** As the build's own command it has the preload library, which passes nothing of ours on to another root. */
+function throughMusl(...words: readonly string[]): Link {
+  return { words: [...words, ...BACK_FROM_MUSL], groups: ['root', 'preload'], stopsHelp: ['make'] }
 }
 
 /** One build of programs/start.c, with each of its ways to start a program. */

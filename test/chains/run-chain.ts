@@ -1,6 +1,6 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { isStats } from '../../src/status/job-listing.ts'
+import { isStats, type Stats } from '../../src/status/job-listing.ts'
 import { linesOf } from '../builds/unlike-lines.ts'
 import { type FolderSnapshot, folderSnapshot, PROJECT_TIME_MS } from '../integration/oracle/folder-snapshot.ts'
 import { BIN } from '../integration/unchecked-paths/tested-node.ts'
@@ -79,10 +79,15 @@ export async function runChain(
     files: folderSnapshot(join(shared, 'work')),
     ...readRecords(join(shared, 'records')),
     processes,
-    remote: stats.remote - statsBefore.remote,
+    remote: fromWorker(stats) - fromWorker(statsBefore),
     cached: stats.cached - statsBefore.cached,
     reasons: Object.keys(stats.byReason).filter((reason) => stats.byReason[reason] !== statsBefore.byReason[reason]),
   }
+}
+
+/** The worker may have compiled a source as soon as it was saved. The build then counts that as a hit. */
+function fromWorker({ remote, ahead }: Stats): number {
+  return remote + (ahead?.['used'] ?? 0)
 }
 
 /** Removes what the last build made. Sources that are already right stay untouched, so that call records remain valid. */
