@@ -22,7 +22,14 @@ const COMPILERS: readonly (readonly [NodeJS.Platform, string, ...string[]])[] = 
 /** The sources that are not part of the package. Those of the tests are for Linux, except one. */
 const OTHER_SOURCES = ['examples/*/src/*.c', ...(process.platform === 'linux' ? ['test/**/*.c'] : [])]
 const FOR_WINE = ['test/lab/pc/clang.c']
-const OTHER_FLAGS = ['-c', '-std=gnu11', `-I${join(PACKAGE, 'examples/hello-mesh/include')}`, '-DCORES=1', '-DTOOLS=""']
+const OTHER_FLAGS = [
+  '-c',
+  '-std=gnu11',
+  `-I${join(PACKAGE, 'examples/hello-mesh/include')}`,
+  '-DCORES=1',
+  '-DTOOLS=""',
+  '-DRUNS=""',
+]
 
 const folder = mkdtempSync(join(tmpdir(), 'hg-native-'))
 try {

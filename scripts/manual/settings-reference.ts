@@ -25,6 +25,8 @@ export function buildEntries(): readonly Entry[] {
 const VARIABLE_MEANINGS: Readonly<Record<string, string>> = {
   HG_HOME:
     'The state directory, which holds `config.toml`, the mesh key, the cache and the log. With a directory each, several nodes can run on one machine.',
+  HG_IGNORE_TRACER:
+    'With `on`, a build [under a tracer](usage.md#under-strace-proot-or-a-debugger) uses the mesh and the cache all the same. This is meant for debugging hybridgrid.',
   HG_PEER:
     'The id of a machine, from `hg peers --json`. A build then uses no other machine than this one, and waits while it is busy.',
 }

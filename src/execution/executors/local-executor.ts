@@ -11,11 +11,11 @@ import type { DirectRun, LocalEnd, LocalRunner, RunChanges } from '../../contrac
 import type { LauncherCall } from '../calls/call.ts'
 import { type ChildResult, type LauncherConnection, printAll, showsOrder } from '../calls/launcher-connection.ts'
 import { slotFor } from '../calls/suspension.ts'
-import { Transcript } from '../calls/transcript.ts'
 import { compileInPlace } from './compile-in-place.ts'
 import type { ExecutorComponents } from './components.ts'
 import type { OpenSteps } from './inner-calls.ts'
 import { reserveForOutputs, watchOutputs } from './pending-outputs.ts'
+import { Transcript } from './transcript.ts'
 
 /** Has the launcher run the user's own compiler, and captures the result if it may be stored. */
 export function localExecutor(components: ExecutorComponents): Executor {

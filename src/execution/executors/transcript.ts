@@ -1,6 +1,6 @@
 import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
 import type { DiagnosticsReader } from '../../contract/action.ts'
-import type { LauncherConnection } from './launcher-connection.ts'
+import type { LauncherConnection } from '../calls/launcher-connection.ts'
 
 type Stream = 'stdout' | 'stderr'
 
