@@ -135,6 +135,7 @@ static struct call read_wrapped(char **argv) {
   bool is_build_tool = is_cmake || is_wrapped_build_tool(call.compiler);
   bool is_compile = is_served(call.compiler) || is_served(call.tool);
   if (!is_build_tool && (is_compile || wrapped_compiler(started_path(), base_name(call.tool)) == NULL)) return call;
+  if (!is_build_tool) restore_preload_for_script(call.compiler);
   bool hides_wrappers = !is_build_tool || restore_preload(call.compiler) || is_cmake;
   if (hides_wrappers) restore_path();
   /* make prints a bare name as it is, in `$(MAKE)`. */

@@ -33,7 +33,14 @@ bool restore_preload(const char *tool) {
   return setenv("LD_PRELOAD", others == NULL ? library : text("%s:%s", others, library), 1) == 0;
 }
 
+void restore_preload_for_script(const char *program) {
+  char line[SHEBANG_MAX_BYTES];
+  if (interpreter_of(line, program) != NULL) restore_preload(program);
+}
+
 #else
+
+void restore_preload_for_script(const char *program) { (void)program; }
 
 bool restore_preload(const char *tool) {
   (void)tool;

@@ -7,4 +7,7 @@
 /* Adds the library to LD_PRELOAD if this build tool can load it. Returns false if the tool still needs the wrappers in PATH. */
 bool restore_preload(const char *tool);
 
+/* Does the same if the program is a script, whose interpreter may go on to start a compiler. */
+void restore_preload_for_script(const char *program);
+
 #endif

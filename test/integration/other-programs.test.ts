@@ -81,6 +81,16 @@ suite('a shim runs as often as without hgbuild', { skip: missing() }, () => {
   }
 })
 
+test('of the tools that hide others beside a compiler, binutils stay themselves and scripts get help', {
+  skip: missing(),
+}, async (t) => {
+  const project = new BuildFolder(t, { 'sdk/c99': '#!/bin/sh\nexec gcc "$@"\n', 'a.c': 'int a;\n' })
+  await project.run('sh', '-ec', `chmod +x sdk/c99; ln -s ${GCC} sdk; cp /usr/bin/strip sdk`)
+  const build = ['env', `PATH=${project.path}/sdk:${project.env['PATH']}`, HGBUILD, 'sh', '-c']
+  await project.run(...build, `stdbuf -oL sh -c 'cmp "$(command -v strip)" sdk/strip'`)
+  assert.match(await project.run(...build, 'stdbuf -oL c99 -c a.c'), ONE_COMPILE)
+})
+
 /** `spawn ARGS…` starts a program from a thread with the smallest stack that the system allows. */
 const SPAWN = `#include <limits.h>
 #include <pthread.h>

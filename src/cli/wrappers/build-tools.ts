@@ -105,6 +105,13 @@ export function isFollowable(
   return STARTING_FUNCTION.test(head) && !head.includes(GO_NOTE)
 }
 
+/** False only for a dynamically linked ELF program that has no means to start another, such as GNU's `strip`. */
+export function mayStartPrograms(file: string): boolean {
+  const head = headOf(file, HEAD_BYTES)
+  const text = head.toString('latin1')
+  return loaderOf(head) === undefined || STARTING_FUNCTION.test(text) || text.includes(GO_NOTE)
+}
+
 const INTERPRETER = /^#![ \t]*([^\s]+)/
 /** An entry of a program's table of dynamic symbols. */
 const STARTING_FUNCTION = /\0(?:exec[lv]p?e?|posix_spawnp?|system)\0/

@@ -4,7 +4,7 @@ import { ifThere } from '../../base/files/if-there.ts'
 import { programName } from '../../base/programs/program-name.ts'
 import { isScanDeps } from '../../toolchain/compiler-names.ts'
 import { isOtherProgram } from '../cc/compiler-programs.ts'
-import { isBuildTool } from './build-tools.ts'
+import { isBuildTool, mayStartPrograms } from './build-tools.ts'
 import { isWrappedName, targetPrefix } from './compiler-commands.ts'
 import { isProgram } from './programs-in-path.ts'
 
@@ -53,7 +53,7 @@ export function siblingsIn(folder: string): readonly string[] {
 }
 
 /**
- * The mirrored programs in these directories that hide another of their name in `path`. Such a program may be a shim that
+ * The mirrored programs in these directories that hide another of their name in `path`, and might start it. Such a shim
  * looks for the other one, and a symlink in the mirror would lead it back to itself. So each needs a wrapper, which
  * starts it with the user's PATH. On Windows, all mirrored programs have one.
  */
@@ -68,7 +68,8 @@ export function shadowingSiblings(folders: ReadonlySet<string>, path: string): r
       others.some((other) => isProgram(join(other, name)) && real(join(other, name)) !== real(file))
     return siblingsIn(folder).flatMap((name) => {
       const file = join(folder, name)
-      return !isWrappedName(name) && !isScanDeps(name) && isShadowing(name, file) && isProgram(file) ? file : []
+      if (isWrappedName(name) || isScanDeps(name) || !isShadowing(name, file)) return []
+      return isProgram(file) && mayStartPrograms(file) ? file : []
     })
   })
 }
