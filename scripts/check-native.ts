@@ -29,6 +29,8 @@ const OTHER_FLAGS = [
   '-DCORES=1',
   '-DTOOLS=""',
   '-DRUNS=""',
+  '-DARGV0=""',
+  '-DCLANG=""',
 ]
 
 const folder = mkdtempSync(join(tmpdir(), 'hg-native-'))

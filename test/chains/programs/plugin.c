@@ -5,6 +5,7 @@
 int plugin_is_GPL_compatible;
 
 int plugin_init(void *info, void *version) {
+  (void)info, (void)version;
   if (isatty(2)) fputs("the plugin is loaded\n", stderr);
   FILE *runs = fopen(RUNS, "a");
   fputs("plugin\n", runs);
