@@ -46,7 +46,8 @@ async function assertBuildsWithoutNode(folder: RepeatFolder): Promise<void> {
 }
 
 test('hits do not wait for the node', { skip }, async (t) => {
-  const folder = new RepeatFolder(t, PROJECT, UNCHECKED)
+  // One build runs under strace. The others get the variable too, because a new one would send hits through the node.
+  const folder = new RepeatFolder(t, PROJECT, { ...UNCHECKED, HG_IGNORE_TRACER: 'on' })
 
   await t.test('in the second build', async () => {
     assert.match((await folder.shell(BUILD)).stderr, /unused/)
@@ -64,7 +65,7 @@ test('hits do not wait for the node', { skip }, async (t) => {
   await t.test('after a fresh clone, for one read of each file', async () => {
     await folder.run('sh', '-c', 'mv p old && cp -R old p')
     await filesSettle()
-    await folder.shell('cd p && HG_IGNORE_TRACER=on strace -f -e trace=openat -o ../trace hgbuild make')
+    await folder.shell('cd p && strace -f -e trace=openat -o ../trace hgbuild make')
     assert.equal(folder.read('trace').match(/"shared\.h"/g)?.length, 1)
     await assertBuildsWithoutNode(folder)
   })
