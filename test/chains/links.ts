@@ -29,7 +29,7 @@ const BELOW_HGBUILD: readonly Place[] = ['make', 'compiler']
 const OF_ONE_PROCESS: readonly Place[] = ['hgbuild', 'compiler']
 
 /** chroot changes the working directory. */
-const IN_PROJECT = ['/bin/sh', '-c', 'cd @/work/project && exec "$@"', 'sh']
+const IN_PROJECT = ['/bin/sh', '-c', 'cd @/build/project && exec "$@"', 'sh']
 const BACK_FROM_MUSL = ['@/bin/start-musl', 'execvp', '/bin/chroot', '/host', ...IN_PROJECT]
 
 const STRACE = ['strace', '-qq', '-s', '200', '-e', 'trace=%file', '-e', 'signal=none', '-A', '-o', '@/records/strace']
@@ -60,7 +60,7 @@ export const LINKS: Readonly<Record<string, Link>> = {
 
   bwrap: { words: ['bwrap', '--dev-bind', '/', '/', '--unshare-pid', '--proc', '/proc'], groups: ['root'] },
   'bwrap-other-headers': {
-    words: ['bwrap', '--dev-bind', '/', '/', '--bind', '@/work/sdk-next', '@/work/sdk'],
+    words: ['bwrap', '--dev-bind', '/', '/', '--bind', '@/build/sdk-next', '@/build/sdk'],
     groups: ['root'],
     stopsHelp: EVERYWHERE,
   },
@@ -70,7 +70,7 @@ export const LINKS: Readonly<Record<string, Link>> = {
   'chroot-musl': throughMusl('/usr/sbin/chroot', '@/../musl'),
 
   proot: { ...tracer('proot'), groups: ['tracer', 'root'] },
-  'proot-other-headers': { ...tracer('proot', '-b', '@/work/sdk-next:@/work/sdk'), groups: ['tracer', 'root'] },
+  'proot-other-headers': { ...tracer('proot', '-b', '@/build/sdk-next:@/build/sdk'), groups: ['tracer', 'root'] },
   strace: { ...tracer(...STRACE), groups: ['tracer', 'record'], stopsHelp: OF_ONE_PROCESS },
   'strace-f': { ...tracer(...STRACE, '-f', '--seccomp-bpf'), groups: ['tracer', 'record'] },
   gdb: {

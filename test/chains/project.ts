@@ -44,7 +44,7 @@ function makefile(chain: Chain, prefix: readonly string[]): string {
   return `.SILENT:
 CC = ${[...links, c].join(' ')}
 CXX = ${[...links, cxx].join(' ')}
-FLAGS = -O1 -Wall -MMD -I@/work/sdk
+FLAGS = -O1 -Wall -MMD -I@/build/sdk
 
 app: main.o twice.o${hasExtraSource(chain) ? ' extra.o' : ''}
 \t$(CC) -o app $^

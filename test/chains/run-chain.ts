@@ -33,7 +33,7 @@ export interface Outcome {
 
 /** However busy the machine, a build takes less unless it hangs. */
 const BUILD_MAX_MS = 90_000
-const DIRECTORIES = ['work/project', 'work/sdk', 'work/sdk-next', 'work/tmp', 'records']
+const DIRECTORIES = ['build/project', 'build/sdk', 'build/sdk-next', 'build/tmp', 'records']
 
 /** Builds the project from scratch. A plain build has the same chain without `hgbuild`. */
 export async function runChain(
@@ -57,8 +57,8 @@ export async function runChain(
   const before = processesOf(container)
   // An orphan outside the command's process group can keep its streams open.
   const deadline = setTimeout(() => void killNewOrphans(container, before), BUILD_MAX_MS + 1000)
-  const result = await runCommand([...container.enter(join(shared, 'work/project')), ...command.map(withPaths)], {
-    env: { ...container.env, TMPDIR: join(shared, 'work/tmp') },
+  const result = await runCommand([...container.enter(join(shared, 'build/project')), ...command.map(withPaths)], {
+    env: { ...container.env, TMPDIR: join(shared, 'build/tmp') },
     stderr: hasFeature(chain, '+terminal') ? 'terminal' : 'pipe',
     timeoutMs: BUILD_MAX_MS,
   })
@@ -68,7 +68,7 @@ export async function runChain(
   await (isCcacheCompiler ? flushNodes(client) : flushCalls(client))
   if (isCcacheCompiler) rmSync(join(shared, 'records/ccache'), { force: true })
   // A user without a node keeps the lock files of local slots there: see docs/protocols/launcher.md.
-  rmSync(join(shared, 'work/tmp/hybridgrid-65534'), { recursive: true, force: true })
+  rmSync(join(shared, 'build/tmp/hybridgrid-65534'), { recursive: true, force: true })
   const stats = await askNode(client, 'stats', isStats)
   const processes = newOrphans(container, before).map(({ name }) => name)
   await killNewOrphans(container, before)
@@ -76,7 +76,7 @@ export async function runChain(
     ending: result.ms >= BUILD_MAX_MS ? 'hang' : `exit ${result.exitCode ?? 'by a signal'}`,
     stdout: withoutRandomNames(result.stdout),
     stderr: withoutRandomNames(result.stderr),
-    files: folderSnapshot(join(shared, 'work')),
+    files: folderSnapshot(join(shared, 'build')),
     ...readRecords(join(shared, 'records')),
     processes,
     remote: fromWorker(stats) - fromWorker(statsBefore),
@@ -96,7 +96,7 @@ function writeProject(
   files: Readonly<Record<string, string>>,
   withPaths: (text: string) => string,
 ): void {
-  const wanted = new Map(Object.entries(files).map(([name, text]) => [join(shared, 'work', name), withPaths(text)]))
+  const wanted = new Map(Object.entries(files).map(([name, text]) => [join(shared, 'build', name), withPaths(text)]))
   for (const directory of DIRECTORIES.map((name) => join(shared, name))) {
     mkdirSync(directory, { recursive: true })
     chmodSync(directory, 0o777) // Some chains change the user.
