@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { sha256 } from '../../../src/base/data/digest.ts'
-import { isJobList } from '../../../src/status/job-listing.ts'
+import { isJobList, type JobStatus } from '../../../src/status/job-listing.ts'
 import { mustRun } from '../../lab/command.ts'
 import { askNode, flushCalls } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
@@ -16,6 +16,10 @@ import { HGBUILD, placeOf } from './compared-project.ts'
 
 const skip = debianSourceMissing() || programsMissing('clang', 'g++', 'cmake', 'ninja')
 const JOBS = 4
+
+/** One line for each job, so that the end of a log still shows why. */
+const explained = (jobs: readonly JobStatus[]) =>
+  jobs.map(({ subject, reason, cause, uncached, miss }) => JSON.stringify({ subject, reason, cause, uncached, miss }))
 
 suite('without any -O or -W in the allowlist', { skip }, () => {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-unlisted-')))
@@ -49,11 +53,9 @@ suite('without any -O or -W in the allowlist', { skip }, () => {
       }
       const [plain, first, second] = [await build(), await build(HGBUILD), await build(HGBUILD)]
       assert.deepEqual([first.objects, second.objects], [plain.objects, plain.objects])
-      assert.deepEqual(
-        second.jobs.map(placeOf),
-        plain.objects.map(() => 'cache'),
-        JSON.stringify(first.jobs),
-      )
+      assert.deepEqual(explained(first.jobs.filter((job) => job.uncached)), [])
+      assert.deepEqual(explained(second.jobs.filter((job) => placeOf(job) !== 'cache')), [])
+      assert.equal(second.jobs.length, plain.objects.length)
       // The first compiles with each of at most three sets of options run locally.
       const local = first.jobs.filter((job) => placeOf(job) !== 'peer')
       t.diagnostic(`${first.jobs.length - local.length} of ${first.jobs.length} ran on the worker`)
