@@ -15,6 +15,7 @@ import { packageVersion } from '../package-folder.ts'
 import { byteSize, cut, duration } from '../terminal/wording.ts'
 import { compilersInPath } from '../wrappers/programs-in-path.ts'
 import { firstLineOf, runChecks } from './doctor-checks.ts'
+import { macFacts } from './mac-facts.ts'
 
 /** The lines of each section, by its key in `--json`. */
 export type BugReport = Readonly<Record<keyof typeof TITLES, readonly string[]>>
@@ -69,7 +70,8 @@ export function bugReportText(report: BugReport): string {
 async function versionLines({
   ask,
   stateDirectory,
-}: Pick<Context, 'ask' | 'stateDirectory'>): Promise<readonly string[]> {
+  env,
+}: Pick<Context, 'ask' | 'stateDirectory' | 'env'>): Promise<readonly string[]> {
   const node = await ask('status', isNodeStatus).then(
     (status) =>
       status === undefined
@@ -82,6 +84,7 @@ async function versionLines({
     `${process.platform} ${process.arch}, kernel ${release()}, ${availableParallelism()} cores, ${byteSize(totalmem())}`,
     `running node: ${node}`,
     `state directory: ${stateDirectory}`,
+    ...(process.platform === 'darwin' ? await macFacts(env) : []),
   ]
 }
 

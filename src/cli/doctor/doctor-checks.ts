@@ -73,7 +73,7 @@ export async function runChecks(context: CheckContext): Promise<readonly Finding
 }
 
 /** The timeout for commands such as `cc --version`. */
-const PROGRAM_MAX_MS = 10_000
+export const PROGRAM_MAX_MS = 10_000
 
 async function checkNode(): Promise<Diagnosis> {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
