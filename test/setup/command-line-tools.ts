@@ -11,7 +11,7 @@ import { run } from './unpacked-packages.ts'
  * A current clang and an SDK with libc++, laid out like Apple's command line tools. `shim` belongs in /usr/bin under each
  * compiler's name. Raise the last number when the contents change.
  */
-export const COMMAND_LINE_TOOLS = join(PACKAGES_CACHE, `command-line-tools-${CURRENT_LLVM}-1`)
+export const COMMAND_LINE_TOOLS = join(PACKAGES_CACHE, `command-line-tools-${CURRENT_LLVM}-2`)
 
 /** These headers serve all systems, and have Apple's availability annotations. */
 const LIBCXX = ['libcxx-headers=20.1.8', 'libcxx=20.1.8']
@@ -32,9 +32,15 @@ export function installCommandLineTools(): boolean {
     symlinkSync('clang', join(fresh, 'usr/bin/clang++'))
     for (const part of ['bin/ld64.lld', 'lib/clang'])
       symlinkSync(join(CURRENT_LLVM_ROOT, part), join(fresh, 'usr', part))
-    run(fresh, ['gcc', `-DTOOLS="${COMMAND_LINE_TOOLS}"`, join(import.meta.dirname, '../lab/mac/shim.c'), '-o', 'shim'])
+    buildShim(fresh, COMMAND_LINE_TOOLS)
   })
   return existsSync(COMMAND_LINE_TOOLS)
+}
+
+/** Compiles a shim for the tools that are, or will be, at `tools`. Returns its path in `directory`. */
+export function buildShim(directory: string, tools: string): string {
+  run(directory, ['gcc', `-DTOOLS="${tools}"`, join(import.meta.dirname, '../lab/mac/shim.c'), '-o', 'shim'])
+  return join(directory, 'shim')
 }
 
 /** The stub of the library lists the symbols of the build for Linux. */
