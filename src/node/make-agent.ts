@@ -2,12 +2,14 @@ import { type AgentComponents, serveLauncher } from '../agent/agent.ts'
 import { AgentServer } from '../agent/agent-server.ts'
 import type { BuildStarter } from '../agent/build-launcher.ts'
 import { NO_BUILD_OBSERVER } from '../agent/build-observer.ts'
+import { repeat } from '../base/async/repeat.ts'
 import type { Slots } from '../base/async/slots.ts'
 import { drainEvents } from '../base/clock.ts'
 import { fields, word } from '../base/data/shape.ts'
 import { fileView } from '../base/files/file-view.ts'
 import type { SyncFiles } from '../base/files/sync-files.ts'
 import { temporaryFolder } from '../base/files/temporary-folder.ts'
+import { INPUT_WATCHES_REST_MS } from '../base/limits/idle-limits.ts'
 import { FolderEvents } from '../cache/inputs/folder-events.ts'
 import { PreviousActions } from '../cache/previous-actions.ts'
 import type { Executor } from '../contract/action.ts'
@@ -265,7 +267,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     temporaryFolder: temporaryFolder(stateDirectory),
     runInNode: parts.runInNode,
     treeFiles: files,
-    folderEvents: startFolderEvents(basics),
+    folderEvents: startFolderEvents(basics, parts),
     innerCalls: new InnerCalls({ random, privacy: parts.privacy }),
     pendingOutputs: new PendingOutputs({ files, reports: basics.reports }),
     cache: shared.compiles,
@@ -283,9 +285,20 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
 }
 
 /** inotify queues an event before the change returns. macOS reports later, and on Windows a watch locks the directories above it. */
-function startFolderEvents({ clock, folderWatcher, stops }: NodeBasics): FolderEvents | undefined {
+function startFolderEvents(
+  { clock, folderWatcher, stops }: NodeBasics,
+  { loadInterest, localSlots, lightSlots }: AgentParts,
+): FolderEvents | undefined {
   if (process.platform !== 'linux') return undefined
   const events = new FolderEvents({ clock, folderWatcher, drain: drainEvents })
-  stops.add(() => events.clear())
+  const stopping = new AbortController()
+  const resting = repeat(clock, { everyMs: INPUT_WATCHES_REST_MS, stopping: stopping.signal }, () => {
+    if (!loadInterest.isActive && localSlots.used + lightSlots.used === 0) events.clearIfUnused(INPUT_WATCHES_REST_MS)
+  })
+  stops.add(() => {
+    stopping.abort()
+    events.clear()
+    return resting
+  })
   return events
 }

@@ -9,6 +9,14 @@ export const ANNOUNCE_RESTING_AT_ONCE = 4
  * Longest gap between announcements: one rotation through PEERS_MAX peers. Longer gaps that peers announce are capped.
  */
 export const ANNOUNCE_RESTING_MAX_MS = (PEERS_MAX / ANNOUNCE_RESTING_AT_ONCE) * ANNOUNCE_INTERVAL_MS
+/** A mesh is idle once nobody has built in it or watched it for this long. */
+export const MESH_IDLE_AFTER_MS = 60_000
+/** The shortest gap between announcements in an idle mesh. A peer that loses power is missed 4 s later than otherwise. */
+export const ANNOUNCE_IDLE_MS = 5_000
+/** How often a node checks its compilers while nobody needs them. It checks at once when somebody does. */
+export const TOOLCHAINS_IDLE_LOOK_MS = 600_000
+/** An idle node stops watching the directories of its compiles' inputs after one to two of these periods. */
+export const INPUT_WATCHES_REST_MS = 5_000
 /**
  * Changes that concern all peers are coalesced for this long per peer: in a large mesh that is starting up, every node
  * changes constantly.

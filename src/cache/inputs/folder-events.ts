@@ -38,6 +38,7 @@ export class FolderEvents {
   readonly #watches = new Map<string, Watch>()
   readonly #changedAt = new Map<string, number>()
   #forgottenUntil = Number.NEGATIVE_INFINITY
+  #usedAt = Number.NEGATIVE_INFINITY
 
   constructor(components: FolderEventsComponents) {
     this.#components = components
@@ -45,6 +46,7 @@ export class FolderEvents {
 
   /** False if the directory cannot be watched. */
   watch(folder: Reached): boolean {
+    this.#usedAt = this.#components.clock.now()
     const watch = this.#watchOf(folder) ?? this.#start(folder)
     if (watch === undefined) return false
     this.#watches.delete(folder.path)
@@ -65,6 +67,11 @@ export class FolderEvents {
     const [first] = paths
     const knownSince = Math.max(this.#forgottenUntil, this.#components.folderWatcher.overflowedAt)
     return first !== undefined && knownSince >= since ? { cause: 'events-lost', path: first } : undefined
+  }
+
+  /** Ends all watches if none was asked for in this time. Each write to a watched directory wakes the node. */
+  clearIfUnused(forMs: number): void {
+    if (this.#watches.size > 0 && this.#components.clock.now() - this.#usedAt >= forMs) this.clear()
   }
 
   /** Ends all watches. */

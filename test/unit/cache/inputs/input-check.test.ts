@@ -163,3 +163,24 @@ test('an event that had to be forgotten still counts as a change', async () => {
   assert.deepEqual(await events.firstChanged(['/build/1.o'], 0), { cause: 'events-lost', path: '/build/1.o' })
   assert.equal(await events.firstChanged(['/build/1.o'], 49_000), undefined)
 })
+
+test('watches end once they have not been asked for in a while', () => {
+  let [now, watches] = [0, 0]
+  const watch = () => {
+    watches += 1
+    return () => {
+      watches -= 1
+    }
+  }
+  const folderWatcher = { overflowedAt: -1, watch }
+  const events = new FolderEvents({ clock: { now: () => now }, drain: async () => {}, folderWatcher })
+  const folder = { path: '/build', stat: ROOT_OF_DRIVES, parent: undefined }
+  events.watch(folder)
+  const after = (ms: number) => {
+    now += ms
+    events.clearIfUnused(1_000)
+    return { watches, isWatched: events.isWatchedSince(folder, now) }
+  }
+  assert.deepEqual(after(999), { watches: 1, isWatched: true })
+  assert.deepEqual(after(1), { watches: 0, isWatched: false })
+})
