@@ -20,6 +20,8 @@ export interface CompilersInit extends Pick<Processes, 'queriesUntil'> {
   readonly isBuilding: () => boolean
   /** Whether a peer could send this node a compile. */
   readonly mayServePeers: () => boolean
+  /** Whether anybody builds or watches, on this machine or on a peer. */
+  readonly isNeeded: () => boolean
   /** Whether peers are still joining; see gathering.ts. */
   readonly isGathering: () => boolean
 }
@@ -27,7 +29,7 @@ export interface CompilersInit extends Pick<Processes, 'queriesUntil'> {
 /** Sets up discovery and identification of the local compilers. Probes are cancelled when the node stops. */
 export function makeCompilers(
   { clock, log, stateDirectory, statTrust, table, stops, flushes }: NodeBasics,
-  { queriesUntil, changed, isBusy, isBuilding, mayServePeers, isGathering }: CompilersInit,
+  { queriesUntil, changed, isBusy, isBuilding, mayServePeers, isNeeded, isGathering }: CompilersInit,
 ) {
   const probing = new AbortController()
   const processes = queriesUntil(probing.signal)
@@ -55,7 +57,7 @@ export function makeCompilers(
     { clock, log, kindOf, processes, statTrust, table, untilIdle, wantsUnused },
     init,
   )
-  const watch = new ToolchainWatch({ clock, log, toolchains, changed })
+  const watch = new ToolchainWatch({ clock, log, toolchains, changed, isNeeded })
   /** Cancels all running probes. */
   const cancelProbes = () => probing.abort(new Error('the node is stopping'))
   stops.add(() => toolchains.stop())
@@ -64,6 +66,7 @@ export function makeCompilers(
   const noteInterest = () => {
     isListed = true
     if (hasPostponed && wantsUnused()) void watch.scan()
+    watch.catchUp()
   }
   /** Resolves when all compilers are identified, even during a build. */
   const identifyAll = async () => {

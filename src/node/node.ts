@@ -14,6 +14,7 @@ import { Announcer } from '../scheduler/peers/announcer.ts'
 import { CoLocatedNodes } from '../scheduler/peers/co-located-nodes.ts'
 import { Coordinator } from '../scheduler/peers/election.ts'
 import { LoadInterest } from '../scheduler/peers/load-interest.ts'
+import { isMeshInUse, onMeshUse } from '../scheduler/peers/mesh-use.ts'
 import { type KnownPeer, PeerTable } from '../scheduler/peers/peer-table.ts'
 import { RecentClients } from '../scheduler/peers/recent-clients.ts'
 import { lastCalls } from '../status/last-calls.ts'
@@ -108,6 +109,7 @@ async function startParts(
     isBusy: () => worker.running > 0 || !shared.quiet.isQuiet,
     isBuilding: () => isBuilding(),
     mayServePeers: () => isAvailable() && peers.alive().length > 0,
+    isNeeded: () => isMeshInUse(loadInterest, peers),
     isGathering: () => isGathering(),
   })
   const inviter = await makeInviter(basics)
@@ -349,6 +351,7 @@ async function startParts(
   stops.add(() => compilers.watch.stop())
   await compilers.watch.start()
   peers.subscribe({ joined: compilers.noteInterest })
+  onMeshUse(loadInterest, peers, () => compilers.watch.catchUp())
   if (peers.alive().length > 0) compilers.noteInterest()
   await followAvailability(basics, { availability, slots, worker, offering, changed })
   stops.add(() => announcer.leave())

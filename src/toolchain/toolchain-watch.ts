@@ -2,6 +2,7 @@ import { pause } from '../base/async/repeat.ts'
 import { untilAborted } from '../base/async/until-aborted.ts'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
+import { TOOLCHAINS_IDLE_LOOK_MS } from '../base/limits/idle-limits.ts'
 import { TOOLCHAIN_IDLE_POLL_MS, TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../base/limits/limits.ts'
 import type { Logger } from '../base/log.ts'
 import type { AnyToolchain, ToolchainId } from './toolchain.ts'
@@ -13,11 +14,14 @@ export interface ToolchainWatchComponents {
   readonly toolchains: Pick<ToolchainRegistry, 'ofAllTools' | 'byId' | 'look'>
   /** Called when the set of compilers on this machine has changed. */
   readonly changed: () => void
+  /** Whether anybody builds or watches, on this machine or on a peer. */
+  readonly isNeeded: () => boolean
 }
 
 /**
  * Keeps the node's announced toolchains up to date. Local builds notice an upgrade on their own, but peers request only
- * announced toolchains, so without polling a worker's new compiler would never be used.
+ * announced toolchains, so without polling a worker's new compiler would never be used. A scan checks hundreds of paths,
+ * so it is rare while nobody needs the compilers.
  */
 export class ToolchainWatch {
   readonly #components: ToolchainWatchComponents
@@ -26,6 +30,8 @@ export class ToolchainWatch {
   #scan: Promise<void> = Promise.resolve()
   #loop: Promise<void> | undefined
   #isScanPlanned = false
+  #scannedAt = Number.NEGATIVE_INFINITY
+  #hasSkipped = false
 
   constructor(components: ToolchainWatchComponents) {
     this.#components = components
@@ -38,6 +44,11 @@ export class ToolchainWatch {
     return found
   }
 
+  /** Scans at once if a regular scan was skipped. Call it when somebody begins to need the compilers. */
+  catchUp(): void {
+    if (this.#hasSkipped) void this.scan()
+  }
+
   /** Resolves when the running scan, if any, has ended. */
   scanned(): Promise<void> {
     return this.#scan
@@ -46,6 +57,7 @@ export class ToolchainWatch {
   async start(): Promise<void> {
     if (this.#loop !== undefined) return
     this.#stopping = new AbortController()
+    this.#wake.abort(WOKEN)
     this.#loop = this.#run(this.#stopping.signal)
   }
 
@@ -58,8 +70,10 @@ export class ToolchainWatch {
 
   /** Scans as soon as the running scan has ended, and resolves when that is done. */
   scan(): Promise<void> {
-    const { log, toolchains, changed } = this.#components
+    const { clock, log, toolchains, changed } = this.#components
     const stopping = this.#stopping.signal
+    this.#scannedAt = clock.now()
+    this.#hasSkipped = false
     this.#scan = this.#scan.then(async () => {
       if (stopping.aborted) return
       const before = idsOf(toolchains.ofAllTools())
@@ -83,9 +97,11 @@ export class ToolchainWatch {
   }
 
   async #run(stopping: AbortSignal): Promise<void> {
-    const { clock } = this.#components
+    const { clock, isNeeded } = this.#components
     while (!stopping.aborted) {
-      await this.scan()
+      const isDue = this.#wake.signal.aborted || clock.now() - this.#scannedAt >= TOOLCHAINS_IDLE_LOOK_MS
+      if (isDue || isNeeded()) await this.scan()
+      else this.#hasSkipped = true
       if (stopping.aborted) return
       this.#wake = new AbortController()
       await pause(clock, TOOLCHAINS_LOOK_MIN_MS, stopping)

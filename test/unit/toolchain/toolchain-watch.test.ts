@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../src/base/data/digest.ts'
+import { TOOLCHAINS_IDLE_LOOK_MS } from '../../../src/base/limits/idle-limits.ts'
 import { TOOLCHAIN_IDLE_POLL_MS, TOOLCHAINS_LOOK_MIN_MS, TOOLCHAINS_LOOK_MS } from '../../../src/base/limits/limits.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import type { Toolchain, ToolchainId } from '../../../src/toolchain/toolchain.ts'
@@ -15,7 +16,14 @@ function gcc(version: string): Toolchain {
 /** A watched machine with one compiler, which is found out at the next look. */
 function watchedMachine() {
   const clock = new SimClock()
-  const machine = { installed: gcc('12'), known: [] as readonly Toolchain[], looks: 0, told: 0, hangs: false }
+  const machine = {
+    installed: gcc('12'),
+    known: [] as readonly Toolchain[],
+    looks: 0,
+    told: 0,
+    hangs: false,
+    isNeeded: true,
+  }
   const toolchains = {
     ofAllTools: () => machine.known,
     byId: async (id: ToolchainId) => machine.known.find((each) => each.id === id),
@@ -28,7 +36,8 @@ function watchedMachine() {
   const changed = () => {
     machine.told += 1
   }
-  return { clock, machine, watch: new ToolchainWatch({ clock, log: silentLog, toolchains, changed }) }
+  const isNeeded = () => machine.isNeeded
+  return { clock, machine, watch: new ToolchainWatch({ clock, log: silentLog, toolchains, changed, isNeeded }) }
 }
 
 test('a node announces its current compilers, also after an upgrade', async () => {
@@ -41,6 +50,23 @@ test('a node announces its current compilers, also after an upgrade', async () =
   assert.equal(machine.told, 2)
   await watch.stop()
   assert.equal(clock.pending, 0)
+})
+
+test('compilers that nobody needs are rarely scanned, but at once when somebody does', async () => {
+  const { clock, machine, watch } = watchedMachine()
+  machine.isNeeded = false
+  await watch.start()
+  await clock.run(TOOLCHAINS_IDLE_LOOK_MS + 2 * TOOLCHAINS_LOOK_MS)
+  assert.equal(machine.looks, 2)
+  machine.installed = gcc('13')
+  watch.catchUp()
+  watch.catchUp()
+  await watch.scanned()
+  assert.deepEqual({ looks: machine.looks, known: machine.known }, { looks: 3, known: [gcc('13')] })
+  await watch.byId(gcc('of nobody').id)
+  await clock.run(TOOLCHAINS_LOOK_MIN_MS)
+  assert.equal(machine.looks, 4)
+  await watch.stop()
 })
 
 test('a request for a missing compiler triggers a rate-limited scan', async () => {
