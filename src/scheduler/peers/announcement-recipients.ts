@@ -1,6 +1,11 @@
 import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
-import { ANNOUNCE_RESTING_AT_ONCE, ANNOUNCE_RESTING_MAX_MS } from '../../base/limits/idle-limits.ts'
+import {
+  ANNOUNCE_IDLE_MS,
+  ANNOUNCE_RESTING_AT_ONCE,
+  ANNOUNCE_RESTING_MAX_MS,
+  MESH_IDLE_AFTER_MS,
+} from '../../base/limits/idle-limits.ts'
 import { ANNOUNCE_INTERVAL_MS, PEERS_MAX } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import type { Announcement, NodeDescription } from '../../protocols/announcement.ts'
@@ -39,6 +44,8 @@ export class AnnouncementRecipients {
   readonly #recipients = new Map<PeerId, Recipient>()
   readonly #ending = new RunningTasks()
   #isLeaving = false
+  /** When a peer last joined, or some node had a build or a watcher. */
+  #activeAt = Number.NEGATIVE_INFINITY
 
   constructor(components: AnnouncementRecipientsComponents) {
     this.#components = components
@@ -61,6 +68,7 @@ export class AnnouncementRecipients {
   add(peer: PeerId): void {
     const recipient = { peer, link: new AnnounceLink(this.#components, { peer }), dueAt: 0 }
     this.#recipients.set(peer, recipient)
+    this.#activeAt = this.#components.clock.now()
     this.#send([recipient])
   }
 
@@ -103,7 +111,11 @@ export class AnnouncementRecipients {
       ...(this.#isLeaving && { slots: 0, unavailable: 'leaving' }),
     }
     const soon = { ...fields, nextMs: ANNOUNCE_INTERVAL_MS }
-    const later = { ...fields, nextMs: restMs(this.#recipients.size) }
+    if (fields.attentive || recipients.some(({ peer }) => this.#needsEveryBeat(peer))) this.#activeAt = now
+    const later = {
+      ...fields,
+      nextMs: Math.max(restMs(this.#recipients.size), this.#isIdle(now) ? ANNOUNCE_IDLE_MS : 0),
+    }
     for (const recipient of recipients) {
       const announcement = this.#needsEveryBeat(recipient.peer) ? soon : later
       recipient.dueAt = now + announcement.nextMs
@@ -130,7 +142,12 @@ export class AnnouncementRecipients {
     const { near = [], resting = [] } = Object.groupBy(all, ({ peer }) =>
       this.#needsEveryBeat(peer) ? 'near' : 'resting',
     )
-    return [...near, ...turnsOf(resting, this.#components.clock.now())]
+    const now = this.#components.clock.now()
+    return [...near, ...turnsOf(resting, now, this.#isIdle(now) ? 0 : ANNOUNCE_RESTING_AT_ONCE)]
+  }
+
+  #isIdle(now: number): boolean {
+    return now - this.#activeAt >= MESH_IDLE_AFTER_MS
   }
 
   /** Whether a peer gets every heartbeat, because it is building or has jobs on this node. */
@@ -156,10 +173,14 @@ export function restMs(resting: number): number {
 }
 
 /**
- * The idle peers that get this heartbeat: all that are due before the next one, and at least a few, the earliest due
- * first.
+ * The idle peers that get this heartbeat: all that are due before the next one, and at least `fewest`, the earliest
+ * due first.
  */
-export function turnsOf<T extends { readonly dueAt: number }>(resting: readonly T[], now: number): readonly T[] {
+export function turnsOf<T extends { readonly dueAt: number }>(
+  resting: readonly T[],
+  now: number,
+  fewest = ANNOUNCE_RESTING_AT_ONCE,
+): readonly T[] {
   const due = resting.filter(({ dueAt }) => dueAt < now + ANNOUNCE_INTERVAL_MS / 2).length
-  return resting.toSorted((a, b) => a.dueAt - b.dueAt).slice(0, Math.max(due, ANNOUNCE_RESTING_AT_ONCE))
+  return resting.toSorted((a, b) => a.dueAt - b.dueAt).slice(0, Math.max(due, fewest))
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { ANNOUNCE_IDLE_MS, MESH_IDLE_AFTER_MS } from '../../../src/base/limits/idle-limits.ts'
 import { PEER_GONE_MS, PEER_RECONNECT_MS } from '../../../src/base/limits/limits.ts'
 import { mesh } from '../world.ts'
 
@@ -31,6 +32,31 @@ test('a cut-off node is forgotten, and comes back when the network heals', async
   heal()
   const back = await world.clock.runUntil(() => world.nodes.every((node) => node.sees().length === 2), 5_000)
   assert.ok(back, `c is found again within 5 s: ${world.story()}`)
+})
+
+test('an idle mesh announces less often, until a build begins', async () => {
+  const { world, nodes } = await mesh(SEED, A, B)
+  const [a, b] = nodes
+  const gaps = () => [a.peers.get(b.id)?.announcement.nextMs, b.peers.get(a.id)?.announcement.nextMs]
+  await world.clock.run(2 * MESH_IDLE_AFTER_MS)
+  assert.deepEqual(gaps(), [ANNOUNCE_IDLE_MS, ANNOUNCE_IDLE_MS], world.story())
+  const heard: string[] = []
+  a.peers.subscribe({ changed: (peer) => void heard.push(peer) })
+  await world.clock.run(10 * ANNOUNCE_IDLE_MS)
+  assert.equal(heard.length, 10, world.story())
+  const build = a.build({ name: 'job', durationMs: 1_000 })
+  await world.clock.run(5_000)
+  await build
+  assert.deepEqual(gaps(), [1_000, 1_000], world.story())
+})
+
+test('a node that loses power in an idle mesh is forgotten, too', async () => {
+  const { world, nodes } = await mesh(SEED, A, B)
+  const [a, b] = nodes
+  await world.clock.run(2 * MESH_IDLE_AFTER_MS)
+  world.kill(b, 'vanish')
+  await world.clock.run(ANNOUNCE_IDLE_MS + PEER_GONE_MS)
+  assert.deepEqual(a.sees(), [], world.story())
 })
 
 test('a cut-off node gets no new work long before it is forgotten', async () => {
