@@ -21,6 +21,13 @@ import { missName, type NotedPlan, planAgain } from './local-answer.ts'
 import { RecordWriter } from './record-writer.ts'
 import { type RecordOutcome, type WriteRecordComponents, writeRecord } from './write-record.ts'
 
+// A record may rest only on a plan whose reads were all noted. The plan of a hit usually is one, so its record is written
+// soon after the call ends. A plan that has waited is not: a program, a thread or another call has read on its behalf.
+//
+// Such a call is planned again when the build pauses, and so is one whose key was known only after its run. By then the
+// caches are warm, and they note what their entries depend on. The last attempt begins after the call's files have settled.
+// If that fails too, the log names the obstacle.
+
 export type RecorderComponents = Omit<WriteRecordComponents, 'writer' | 'environments'> & {
   readonly nodeState: Pick<NodeState, 'add'>
   readonly records: Pick<CallRecords, 'hasImports'>
@@ -44,11 +51,15 @@ const STOP_MAX_MS = 3_000
 const RECORD_DELAY_MS = 800
 /** After these failures, a record is written at once, because the build's other launchers need the marks that it sets. */
 const LACKS_MARK: ReadonlySet<RecordFailure> = new Set(['environment', 'device'])
+/** What a failure means if the last attempt has it too. */
+const LASTING = {
+  waited: 'its plan has to wait each time',
+  changed: 'its inputs keep changing',
+  unsettled: 'an input is too new',
+  miss: 'its result is not in the local store',
+} as const
 
-/**
- * Leaves a record of each call whose result is in the local store. Most are written soon after their calls end. The others
- * wait until the build pauses: for their results to be stored, or to be planned again with warm caches and settled files.
- */
+/** Leaves a record of each call whose result is in the local store. */
 export class Recorder implements Pick<CallRecorder, 'served'> {
   readonly #components: RecorderComponents & WriteRecordComponents
   /** By the record's name, the oldest first. */
@@ -79,14 +90,11 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     // A version with other files has another key.
     if ((isFetched || !finished.lookup.found) && failures.some((failure) => failure !== 'files'))
       this.#outdate(name, finished.lookup.key)
-    if (dependencies?.obstacle !== undefined) return
     // Most results from other machines are used only once, so their records wait for a second use.
     const mayBeImported = finished.lookup.found && failures.length === 0 && this.#components.records.hasImports
-    if (isFetched || (mayBeImported && !this.#usedOnce.get(name))) {
-      this.#usedOnce.set(name, true)
-      return
-    }
-    void this.#tasks.track(this.#recordSoon(name, finished.lookup.key, served))
+    if (dependencies?.obstacle !== undefined) this.#giveUp(call.hello, dependencies.obstacle)
+    else if (isFetched || (mayBeImported && !this.#usedOnce.get(name))) this.#usedOnce.set(name, true)
+    else void this.#tasks.track(this.#recordSoon(name, finished.lookup.key, served))
   }
 
   /** Resolves when the calls so far have their records, or cannot get any. That may wait for their files to settle. */
@@ -131,8 +139,8 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
 
   #postpone(name: Sha256Hex, waiting: Waiting): void {
     this.#waiting.delete(name)
-    if (this.#waiting.size >= WAITING_MAX) return
-    this.#waiting.set(name, this.#waiting.size < PLANS_MAX ? waiting : { ...waiting, plan: undefined })
+    if (this.#waiting.size >= WAITING_MAX) this.#giveUp(waiting.hello, 'too many calls wait for one')
+    else this.#waiting.set(name, this.#waiting.size < PLANS_MAX ? waiting : { ...waiting, plan: undefined })
     this.#draining ??= this.#drain()
   }
 
@@ -146,10 +154,14 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
       if (clock.now() > this.#stopBy) break
       this.#waiting.delete(name)
       await cache.flush(whenQuiet) // The pause may be shorter than it takes to store them all.
-      if (plan !== undefined && isFinal(await this.#attempt(name, hello, plan))) continue
-      if (isFinal(await this.#attemptAnew(name, hello)) || clock.now() >= settledAt || signal.aborted) continue
-      await pause(clock, settledAt - clock.now(), signal)
-      await this.#attemptAnew(name, hello)
+      const isEarly = clock.now() < settledAt
+      let outcome = plan && (await this.#attempt(name, hello, plan))
+      if (!isFinal(outcome)) outcome = await this.#attemptAnew(name, hello)
+      if (!isFinal(outcome) && isEarly && !signal.aborted) {
+        await pause(clock, Math.max(0, settledAt - clock.now()), signal)
+        outcome = await this.#attemptAnew(name, hello)
+      }
+      if (typeof outcome === 'string' && outcome !== 'written') this.#giveUp(hello, LASTING[outcome])
     }
     this.#draining = undefined
   }
@@ -157,7 +169,7 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
   /** A plan that had to wait has filled the caches for the next one. */
   async #attemptAnew(name: Sha256Hex, hello: LauncherHello): Promise<RecordOutcome> {
     const outcome = await this.#attempt(name, hello)
-    return outcome === 'incomplete' ? this.#attempt(name, hello) : outcome
+    return outcome === 'waited' || outcome === 'changed' ? this.#attempt(name, hello) : outcome
   }
 
   /** Never rejects. */
@@ -169,11 +181,15 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
       return plan === undefined ? { obstacle: 'its plan needs a launcher' } : writeRecord(components, name, plan)
     }
     const outcome = await write().catch((error: unknown) => ({ obstacle: messageOf(error) }))
-    if (outcome !== 'written') components.log.debug('a call has no record', { name, outcome })
+    if (typeof outcome === 'object') this.#giveUp(hello, outcome.obstacle)
     return outcome
+  }
+
+  #giveUp({ compiler, args }: LauncherHello, obstacle: string): void {
+    this.#components.log.debug('a call has no record', { obstacle, command: [compiler, ...args] })
   }
 }
 
-function isFinal(outcome: RecordOutcome): boolean {
+function isFinal(outcome: RecordOutcome | undefined): boolean {
   return outcome === 'written' || typeof outcome === 'object'
 }

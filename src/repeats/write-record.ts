@@ -26,8 +26,8 @@ export type WriteRecordComponents = LocalAnswerComponents & {
   readonly nodeState: Pick<NodeState, 'mark' | 'isAsNoted'>
 }
 
-/** `incomplete` and `miss`: another plan may succeed. `unsettled`: so may one that waits for files to settle. */
-export type RecordOutcome = 'written' | 'incomplete' | 'miss' | 'unsettled' | { readonly obstacle: string }
+/** Only an obstacle rules out that a later plan succeeds. */
+export type RecordOutcome = 'written' | 'waited' | 'changed' | 'miss' | 'unsettled' | { readonly obstacle: string }
 
 /** Has another value after each start. */
 export const START_STATE = 'start'
@@ -41,7 +41,7 @@ export async function writeRecord(
   const { privacy, records, nodeState } = components
   const { call, planned, dependencies } = plan
   if (dependencies.obstacle !== undefined) return { obstacle: dependencies.obstacle }
-  if (dependencies.wasInterrupted) return 'incomplete'
+  if (dependencies.wasInterrupted) return 'waited'
   const identity = planned.kind === 'action' ? planned.action.identity : undefined
   if (planned.kind !== 'action' || identity === undefined) return { obstacle: 'it has no key' }
   if (identity.description.date !== undefined) return { obstacle: 'the date' }
@@ -58,7 +58,8 @@ export async function writeRecord(
   const { variables, destinations } = environment
 
   // From here on, nothing else may run: the table's entries change in place.
-  if (!dependencies.areComplete || !nodeState.isAsNoted(SETTINGS_STATE, dependencies)) return 'incomplete'
+  if (!dependencies.areComplete || !nodeState.isAsNoted(SETTINGS_STATE, dependencies))
+    return dependencies.wasInterrupted ? 'waited' : 'changed'
   const obstacle = dependencies.obstacle ?? pathsObstacle(dependencies, call.began.wallTime)
   if (obstacle !== undefined) return obstacle === 'unsettled' ? obstacle : { obstacle }
   const summary: HitSummary = {
