@@ -73,6 +73,7 @@ export const READ_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/tools/cc/sharing/': 'gives advice',
   'src/tools/rustc/build-script.ts': 'finds directories for privacy, which a record leaves to the node',
   'src/tools/shared/observed/observer-check.ts': 'reads its own scratch files',
+  'src/tools/shared/observed/processor.ts': 'notes that its answer ends with the node',
   'src/tools/rustc/rustc-identity.ts': "finds the toolchains in the node's own RUSTUP_HOME",
   'src/tools/rustc/sharing-setup.ts': 'gives advice',
 }

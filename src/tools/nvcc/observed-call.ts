@@ -51,7 +51,7 @@ export async function planObservedCall(
     source,
     outputs: [output, ...(dependencies ? [dependencies.path] : [])],
     directories: nvccPaths(hello.args).folders.filter(Boolean),
-    facts: [...(await processorFacts(words)), ...shippedEnvironment(env)],
+    facts: [...processorFacts(words), ...shippedEnvironment(env)],
     recordsTimes: true, // Any option may turn on line tables.
   }
   const planned = observedPlan(observing, await lookUpObserved(observing, described, launcher.closed), {

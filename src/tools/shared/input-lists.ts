@@ -46,7 +46,7 @@ export async function followLists({ keyOf, cache, findList }: ListSearch): Promi
     // A list only leads to a key, which then covers all that it names.
     const inputs = decodeInputs(await waitUnnoted(() => findList(listAt(found), found)))
     if (inputs === undefined) break
-    noting()?.results.set(listAt(found).key, true) // The result is of no use to others without it.
+    noting()?.results.set(listAt(found).key, !found.isLocal) // The result is of no use to others without it.
     found = await keyOf(inputs)
   }
   return found

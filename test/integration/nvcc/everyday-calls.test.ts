@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { MARKER_NAME } from '../../../src/execution/privacy/marker.ts'
+import { flushNodes } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cudaMissing } from '../../setup/cuda-toolkit.ts'
 import { CudaFolder } from './cuda-folder.ts'
@@ -122,6 +123,10 @@ test('the calls of everyday builds are cached', { skip }, async (t) => {
       assert.deepEqual(await folder.served(call), { place: 'unknown-option', outcome })
       const miss = JSON.stringify(await folder.latest('a.cu'))
       assert.deepEqual(await folder.served(call), { place: 'cache', outcome }, miss)
+      await flushNodes(folder)
+      const { repeated } = await folder.stats()
+      assert.deepEqual(await folder.served(call), { place: 'cache', outcome })
+      assert.equal((await folder.stats()).repeated, repeated + 1)
     }
   })
 

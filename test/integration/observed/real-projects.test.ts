@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { sha256 } from '../../../src/base/data/digest.ts'
-import { isJobList, type JobStatus } from '../../../src/status/job-listing.ts'
+import { isJobList, isStats, type JobStatus } from '../../../src/status/job-listing.ts'
 import { mustRun } from '../../lab/command.ts'
-import { askNode, flushCalls } from '../../lab/nodes.ts'
+import { askNode, flushNodes } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { copyTree, debianSource, debianSourceMissing } from '../../lan/builds/debian-source.ts'
 import { lua, yamlCpp } from '../../lan/builds/projects.ts'
@@ -42,20 +42,24 @@ suite('without any -O or -W in the allowlist', { skip }, () => {
         await copyTree(await debianSource(name, version), cwd)
         const began = Date.now()
         await mustRun([...prefix, ...command], { cwd, env: { ...client.env, CXXFLAGS: '-O0' } })
-        await flushCalls(client)
+        await flushNodes(client)
         const jobs = (await askNode(client, 'jobs', isJobList, { last: 500 })).filter(
           (job) => job.compile && job.startedAt >= began,
         )
         const objects = globSync('**/*.o', { cwd })
           .sort()
           .map((path) => [path, sha256(readFileSync(join(cwd, path)))])
-        return { objects, jobs }
+        const { repeated = 0, linksCached = 0 } = await askNode(client, 'stats', isStats)
+        return { objects, jobs, repeated: repeated - linksCached }
       }
       const [plain, first, second] = [await build(), await build(HGBUILD), await build(HGBUILD)]
       assert.deepEqual([first.objects, second.objects], [plain.objects, plain.objects])
       assert.deepEqual(explained(first.jobs.filter((job) => job.uncached)), [])
       assert.deepEqual(explained(second.jobs.filter((job) => placeOf(job) !== 'cache')), [])
       assert.equal(second.jobs.length, plain.objects.length)
+      const repeated = second.repeated - first.repeated
+      t.diagnostic(`launchers served ${repeated} of ${plain.objects.length}`)
+      assert.ok(repeated >= 0.9 * plain.objects.length, `launchers served only ${repeated}`)
       // The first compiles with each of at most three sets of options run locally.
       const local = first.jobs.filter((job) => placeOf(job) !== 'peer')
       t.diagnostic(`${first.jobs.length - local.length} of ${first.jobs.length} ran on the worker`)

@@ -55,6 +55,20 @@ test('the node accounts for a hit that a launcher has served', { skip: programsM
     const sources = rowsOf(folder, 'sources.sqlite', 'SELECT source FROM private').map(({ source }) => source)
     assert.ok(sources.includes(join(folder.path, 'p/a.c')))
   })
+
+  const skip = process.platform !== 'linux' && 'only Linux has the observer'
+  await t.test('as private, if the marked file is one that only the observer has seen', { skip }, async () => {
+    const isPrivate = () =>
+      rowsOf(folder, 'outputs.sqlite', "SELECT bytes FROM outputs WHERE digest != '' AND name = 'c.o'").length > 0
+    folder.write('q/c.c', '#include <c.h>\n')
+    folder.write('q/options', '-I../headers\n')
+    folder.write('headers/c.h', 'int c;\n')
+    const observed = 'cd q && hgbuild gcc -Wp,@options -c c.c'
+    await folder.assertRepeated(observed, 1)
+    assert.ok(!isPrivate())
+    assert.equal(await folder.repeatedBy(`touch headers/.hybridgrid-local-only && ${observed}`), 1)
+    assert.ok(isPrivate())
+  })
 })
 
 test('an imported result gets its record when it is used again', { skip: programsMissing('gcc') }, async (t) => {

@@ -71,7 +71,13 @@ const CHANGES: Readonly<Record<string, { setUp: string; compiler: string; change
 
 test('a launcher notices a change of', { skip: programsMissing('gcc', 'clang'), concurrency: false }, async (t) => {
   const folder = new RepeatFolder(t, { 'once.h': ONCE }, UNCHECKED)
-  const cases = Object.entries(CHANGES).map(([name, { env = '', compiler, ...steps }], at) => {
+  const listed = Object.entries(CHANGES)
+  // The allowlist lacks this spelling of `-fsigned-char`.
+  const observed = (process.platform === 'linux' ? listed : []).map(
+    ([name, each]) =>
+      [`${name}, in an observed compile`, { ...each, compiler: `${each.compiler} --signed-char` }] as const,
+  )
+  const cases = [...listed, ...observed].map(([name, { env = '', compiler, ...steps }], at) => {
     const compile = (prefix: string) => `(cd case${at} && env ${env} ${prefix} ${compiler} -c a.c)`
     return { name, ...steps, folder: `case${at}`, plain: compile(''), ours: compile('hgbuild') }
   })

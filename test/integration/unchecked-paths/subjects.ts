@@ -66,6 +66,7 @@ function subjectsOf(family: string, c: string, cxx: string, suffix: string): rea
   const subjects: readonly Subject[] = [
     { name: 'c', command: `${cc} -MD -c a.c -o out/a.o` },
     { name: 'cxx', command: `${cxx} ${INCLUDES} -g -c a.cc -o out/a.o` },
+    { name: 'observed', command: `${cc} --signed-char -MD -c a.c -o out/a.o` },
     { name: 'text-key', command: `${cc} -c stamped.c -o out/a.o`, isServedByNode: true },
     { name: 'link', prepare: `${cc} -flto -c a.c`, command: `${c} -flto a.o -Lmissing -Lfirst -o out/a` },
     {

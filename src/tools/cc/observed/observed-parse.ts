@@ -1,5 +1,6 @@
 import { inFolder, isDevice, NULL_DEVICE } from '../../../base/paths/file-name.ts'
 import type { Call } from '../../../execution/calls/call.ts'
+import { unnoted } from '../../../inputs/dependencies.ts'
 import { disk } from '../../../inputs/reads.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { compilesCxx } from '../calls/call-target.ts'
@@ -26,9 +27,11 @@ export async function parseObserved(
 ): Promise<CompileInvocation | undefined> {
   const call = { ...hello, family: toolchain.family, toolchain, env }
   const args = expandResponseFiles(hello.args, hello.cwd, files)
+  // Outputs come and go between builds. A record has its own checks for them, and for the inputs.
+  const typeOf = (name: string) => unnoted(() => disk.typeOf(inFolder(hello.cwd, name)))
   // A dry run would take a pipe's contents from the compile.
   const isPipe = (name: string) =>
-    /^[^-]/.test(name) && name !== NULL_DEVICE && (isDevice(name) || disk.typeOf(inFolder(hello.cwd, name)) === 'other')
+    /^[^-]/.test(name) && name !== NULL_DEVICE && (isDevice(name) || typeOf(name) === 'other')
   if (typeof args === 'string' || args.some((arg) => !/^-[DI]/.test(arg) && arg.split(/[=,@]/).some(isPipe)))
     return undefined
   let parsed = parseInvocation({ ...call, tolerance: observedLocally() }, files)

@@ -2,10 +2,10 @@ import { inFolder } from '../../../base/paths/file-name.ts'
 import type { Uncached } from '../../../cache/uncached.ts'
 import type { Planned, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
-import { noting } from '../../../inputs/dependencies.ts'
-import { pathFolders } from '../../../toolchain/program-folders.ts'
+import { waitUnnoted } from '../../../inputs/dependencies.ts'
+import { findInCallPath } from '../../../toolchain/call-path.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import { findInPath, isBinary, isNameOf } from '../../../toolchain/toolchain-driver.ts'
+import { isBinary, isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import { lookUpObserved } from '../../shared/observed/observed-action.ts'
 import type { ObservedCommand } from '../../shared/observed/observed-command.ts'
 import { observedPlan } from '../../shared/observed/observed-plan.ts'
@@ -44,19 +44,18 @@ export async function planObserved(
   const components = Object.assign({}, given, given.observing)
   const invocation = await parseObserved(components, call, toolchain)
   if (invocation === undefined) return refused
-  noting()?.addObstacle('it is observed')
-  if (launcher.isRecording) return refused
   const dryRun = await dryRunFor(components, call, toolchain, invocation)
   if (dryRun?.exitCode !== 0) return refused
 
-  const command = await commandOf(call, toolchain, invocation, dryRun)
+  const command = commandOf(call, toolchain, invocation, dryRun)
   const uncached = objectionTo(components, call, invocation, dryRun) ?? (await components.baselines.objection(command))
   if (uncached !== undefined) return { ...refused, uncached }
   // gcc's specs files may add options that decide what it records.
   const stageOptions = dryRun.commands.flat().filter((arg) => /^-(?:g|flto|frecord|fverbose)/.test(arg))
   const reader = readerOf(components, call, toolchain, [...invocation.args, ...stageOptions])
   const observed = await lookUpObserved(components, command, launcher.closed)
-  const { remote, learn } = (await distributionOf(components, { observed, toolchain, reader })) ?? {}
+  // Where a miss would run has no bearing on a hit.
+  const { remote, learn } = (await waitUnnoted(() => distributionOf(components, { observed, toolchain, reader }))) ?? {}
   if (remote !== undefined) components.toolchainsInUse?.note(toolchain, programsFor(invocation))
   const [first] = unlistedAmong(invocation.options)
   const why =
@@ -84,13 +83,12 @@ function dryRunFor(
   return drivers.run({ ...hello, toolchain, env }, { args: [...dryRunOf([], language), ...kept], state: hello.cwd })
 }
 
-async function commandOf(
+function commandOf(
   call: Call,
   toolchain: Toolchain,
   invocation: CompileInvocation,
   { commands, stderr }: DriverRun,
-): Promise<ObservedCommand> {
-  const processor = await processorFacts([...invocation.args, ...commands.flat()])
+): ObservedCommand {
   return {
     call,
     toolchain,
@@ -100,7 +98,7 @@ async function commandOf(
     // The decision shows what the driver makes of a `native` in one of its files. A worker reads no response file.
     facts: [
       decisionIn(stderr),
-      ...processor,
+      ...processorFacts([...invocation.args, ...commands.flat()]),
       ...shippedWithoutLocale(call.env),
       ...invocation.args,
       ...revisionOf(invocation),
@@ -126,9 +124,7 @@ function objectionTo(
 ): Uncached | undefined {
   const programs = commands.flatMap(([name = '', second]) => {
     if (second === undefined) return [] // clang's note `(in-process)`.
-    return name.includes('/')
-      ? inFolder(hello.cwd, name)
-      : (findInPath(name, pathFolders(env.get('PATH'), hello.cwd)) ?? name)
+    return name.includes('/') ? inFolder(hello.cwd, name) : (findInCallPath(name, env, hello.cwd) ?? name)
   })
   const passed = commands.flat()
   const cause =

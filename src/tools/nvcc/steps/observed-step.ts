@@ -38,7 +38,7 @@ export async function planObservedStep(
     source: program,
     outputs: step.outputs,
     directories: [],
-    facts: [named.key, ...(await processorFacts(step.unlisted))],
+    facts: [named.key, ...processorFacts(step.unlisted)],
     isRoutine: (access) => step.inputs.includes(access.path) || rules.isRoutine(access),
   }
   const observed = await lookUpObserved(observing, command, inner.launcher.closed)

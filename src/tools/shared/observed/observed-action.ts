@@ -11,7 +11,6 @@ import { pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { findManifest } from '../../../cache/manifests.ts'
 import { NOT_SHARED } from '../../../cache/sharing.ts'
 import { type Uncached, uncachedFor } from '../../../cache/uncached.ts'
-import { noting } from '../../../inputs/dependencies.ts'
 import { type Fact, LARGE_SCAN_MIN_BYTES, type PathTable } from '../../../inputs/path-table.ts'
 import { type Access, isOfKernel, type ObserverLog } from '../../../observer/observer-log.ts'
 import {
@@ -40,7 +39,6 @@ export async function lookUpObserved(
 ): Promise<ObservedAction> {
   const { table, cache, privacy, settings } = components
   const { call } = command
-  noting()?.addObstacle('its inputs were observed')
   const pass = table.passes.begin()
   const looked = await followLists({
     cache,

@@ -4,11 +4,14 @@ import { getOrInsert } from '../../../base/collections/memoize.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { type ActionKey, encodeList } from '../../../cache/digest.ts'
-import { pathFolders } from '../../../toolchain/program-folders.ts'
-import { findInPath } from '../../../toolchain/toolchain-driver.ts'
+import { noting } from '../../../inputs/dependencies.ts'
+import { findInCallPath } from '../../../toolchain/call-path.ts'
 import { kindAndName, type ListedInput, type ListedKey, namesAmong } from '../input-lists.ts'
 import type { ObservedCommand, ObservingComponents } from './observed-command.ts'
 import { entryAt, realPathFinder } from './observed-paths.ts'
+
+// A call record repeats the result of this key without computing it. So all that goes into the key is read through the path
+// table or the call's variables, which note it. Whatever else it takes needs a note of its own, or an obstacle.
 
 /** Change it when the rules for inputs change. */
 const ENCODING = 'hybridgrid observed action 1'
@@ -27,6 +30,7 @@ export async function observedKey(
   const always = [`file:${inFolder(cwd, source)}`, `place:${cwd}`] as const
   const { files, pathStates } = await stateOfInputs(components, command, new Set([...always, ...inputs]), pass)
   const variables = namesAmong(inputs, 'variable')
+  if (variables.includes('HG_BUILD')) noting()?.addObstacle('it reads the ID of its build')
   const hashed = (name: string) => `${name}=${sha256(JSON.stringify([call.env.get(name)]))}`
   const env = [...UNREPORTED_VARIABLES, ...variables].map(hashed)
   const tree = Tree.of({ files })
@@ -57,7 +61,7 @@ export async function observedKey(
 /** The files among some inputs, and a digest of all else that counts of their paths. */
 export async function stateOfInputs(
   { table, toolchains }: Pick<ObservingComponents, 'table' | 'toolchains'>,
-  { call, toolchain }: Pick<ObservedCommand, 'call' | 'toolchain'>,
+  { call, toolchain, mayStart }: Pick<ObservedCommand, 'call' | 'toolchain' | 'mayStart'>,
   inputs: Iterable<ListedInput>,
   pass: number,
 ): Promise<{ readonly files: readonly TreeFile[]; readonly pathStates: string }> {
@@ -70,7 +74,7 @@ export async function stateOfInputs(
   for (const input of inputs) {
     const [kind, path] = kindAndName(input)
     states.push(input)
-    if (kind === 'program') states.push(findInPath(path, pathFolders(call.env.get('PATH'), call.hello.cwd)))
+    if (kind === 'program') states.push(findInCallPath(path, call.env, call.hello.cwd))
     if (kind === 'terminal') states.push(call.hello.stderrIsTerminal || call.hello.stdoutIsTerminal === true)
     if (kind === 'program' || kind === 'variable' || kind === 'terminal') continue
     const entry = entryAt(table, path, pass)
@@ -79,7 +83,11 @@ export async function stateOfInputs(
     states.push(state, real)
     if (kind === 'names') states.push(table.namesIn(path).toSorted())
     if (stat === undefined || parts.has(real)) continue
-    if (kind === 'times') states.push(stat.size, stat.mtimeMs)
+    if (mayStart(path) && !table.isExecutable(path)) states.push('not executable') // A driver passes over it.
+    if (kind === 'times') {
+      states.push(stat.size, stat.mtimeMs)
+      noting()?.add({ kind: 'stat', path, stat }) // A launcher would otherwise accept equal contents.
+    }
     if (kind !== 'file') continue
     // `#pragma once` takes hard links for one file.
     states.push(getOrInsert(firstNames, `${stat.dev} ${stat.ino}`, () => path))
