@@ -1,6 +1,7 @@
 import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { RunInNode, RunInNodeInit } from '../../../execution/executors/run-in-node.ts'
 import type { CompileInvocation, DependencyOutput } from '../calls/invocation.ts'
+import { clangCommands } from '../toolchain/driver-commands.ts'
 
 /** What the preprocessor commands of a group's sources have in common. */
 export interface SharedCommand extends Pick<RunInNodeInit, 'cwd' | 'env'> {
@@ -37,7 +38,6 @@ export interface GroupCommand extends Omit<SharedCommand, 'listsSystemHeaders'> 
  * pragmas for warnings.
  */
 const UNCHECKED = /^--?(?:include|imacros|i?vfsoverlay|fmodules?\b|fms-|load$|traditional)/
-const QUOTED = /"((?:\\.|[^"\\])*)"/g
 
 /** Asks the driver what it would run for a source. Undefined if that command cannot be shared. No source may contain `target`. */
 export async function groupCommand(
@@ -48,11 +48,10 @@ export async function groupCommand(
   const rules = [listsSystemHeaders ? '-MD' : '-MMD', '-MF', '-', '-MT', target]
   const child = await runInNode([...argv, ...rules, '-###', source], { cwd, env, maxBytes: PRINTED_MAX_BYTES }, signal)
   if (child?.exitCode !== 0) return undefined
-  const lines = Buffer.from(child.stderr).toString().trimEnd().split('\n')
-  const last = lines.pop() ?? ''
+  const printed = Buffer.from(child.stderr).toString()
+  const [[...words] = [], other] = clangCommands(printed)
   // The driver's own warnings belong to every source.
-  if (lines.some((line) => /^ "|warning|error/.test(line)) || /[^ ]/.test(last.replace(QUOTED, ''))) return undefined
-  const words = Array.from(last.matchAll(QUOTED), ([, word = '']) => word.replace(/\\(.)/g, '$1'))
+  if (other !== undefined || /^(?! ").*(?:warning|error)/m.test(printed)) return undefined
   if (words[1] !== '-cc1' || words.pop() !== source || words.some((word) => UNCHECKED.test(word))) return undefined
   const sysroot = words.findLast((_, at) => words[at - 1] === '-isysroot') ?? '/'
   // On stderr, each graph follows its source's diagnostics, so it also proves that there were none.

@@ -1,3 +1,4 @@
+import { driverCommands } from '../toolchain/driver-commands.ts'
 import { LINKER_OPTIONS, type LinkerOption } from './linker-options.ts'
 
 /** The parts of a driver's linker command that determine which files the linker reads and writes. */
@@ -32,16 +33,16 @@ export type LinkerInput =
 export type LibraryForm = 'any' | 'archive'
 
 /**
- * Parses what `-###` prints on stderr in the C locale: one command per line, after a space. With a source, the last
- * command must link the output of the one before it; without, it must be the only one. Returns undefined otherwise, or
- * if a linker option is unknown and so may name a file.
+ * Parses what `-###` prints on stderr in the C locale. With a source, the last command must link the output of the one
+ * before it; without, it must be the only one. Returns undefined otherwise, or if a linker option is unknown and so may
+ * name a file.
  */
 export function parseLinkerCall(printed: string, source: string | undefined): LinkerCall | undefined {
-  const commands = printed.split('\n').filter((line) => line.startsWith(' '))
-  const [program, ...args] = splitCommand(commands.at(-1) ?? '')
+  const commands = driverCommands(printed)
+  const [program, ...args] = commands.at(-1) ?? []
   if (program === undefined) return undefined
   if (source === undefined) return commands.length === 1 ? parseLinkerArgs(program, args) : undefined
-  const compiling = splitCommand(commands.at(-2) ?? '')
+  const compiling = commands.at(-2) ?? []
   const object = compiling[compiling.indexOf('-o') + 1]
   const rest = args.filter((arg) => arg !== object)
   return rest.length < args.length ? parseLinkerArgs(program, rest) : undefined
@@ -49,15 +50,7 @@ export function parseLinkerCall(printed: string, source: string | undefined): Li
 
 /** The linker's arguments in such output, except for paths: those are inputs, outputs or temporary files. */
 export function linkerSettings(printed: string): readonly string[] {
-  const command = printed.split('\n').findLast((line) => line.startsWith(' '))
-  return splitCommand(command ?? '').filter((arg) => !arg.includes('/'))
-}
-
-/** Splits a command as drivers quote it: in double quotes, with backslashes before `"`, `\` and `$`. */
-export function splitCommand(line: string): readonly string[] {
-  return [...line.matchAll(/"((?:[^"\\]|\\.)*)"|([^\s"]+)/g)].map(([, quoted, bare]) =>
-    quoted === undefined ? (bare ?? '') : quoted.replace(/\\(.)/g, '$1'),
-  )
+  return (driverCommands(printed).at(-1) ?? []).filter((arg) => !arg.includes('/'))
 }
 
 function parseLinkerArgs(program: string, args: readonly string[]): LinkerCall | undefined {

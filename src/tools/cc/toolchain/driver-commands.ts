@@ -1,18 +1,32 @@
-/** Parses a driver's `-###` output into the commands that it would run. */
-export function driverCommands(output: string): readonly (readonly string[])[] {
-  const lines = output.split('\n').filter((line) => line.startsWith(' '))
+export type Command = readonly string[]
+
+/**
+ * Parses the commands in a driver's output for `-###` or `-v`. Each is a line that begins with a space. An argument is
+ * either bare and literal, or in double quotes with a backslash before each `"`, `\` and `$`.
+ */
+export function driverCommands(printed: string): readonly Command[] {
+  // clang puts this note before a command that it would run itself.
+  return commandsAmong(printed, /^ (?!\(in-process\)\r?$)/)
+}
+
+/** Only the commands whose program is in quotes, as it always is in clang's output. */
+export function clangCommands(printed: string): readonly Command[] {
+  return commandsAmong(printed, /^ "/)
+}
+
+function commandsAmong(printed: string, start: RegExp): readonly Command[] {
+  const lines = printed.split('\n').filter((line) => start.test(line))
   return lines.map((line) =>
-    (line.match(/"(?:\\.|[^"\\])*"|\S+/g) ?? []).map((arg) =>
-      arg
-        .replace(/^"(.*)"$/, '$1')
-        .replaceAll(/\\(.)/g, '$1')
-        .replace(TEMPORARY, ''),
-    ),
+    Array.from(line.matchAll(ARGUMENT), ([bare, quoted]) => quoted?.replace(/\\(.)/gs, '$1') ?? bare),
   )
 }
 
-/** The name of the temporary assembly file, which differs on every run. */
-const TEMPORARY = /[^/]+(?=\.s$)/
+const ARGUMENT = /"((?:\\.|[^"\\])*)"|\S+/gs
+
+/** Cuts the name of the temporary assembly file, which differs on every run. */
+export function withoutTemporaryName(command: Command): Command {
+  return command.map((arg) => arg.replace(/[^/]+(?=\.s$)/, ''))
+}
 
 /** Options for include directories and macros. Their order matters only among options of the same kind. */
 const ORDERED_APART: ReadonlySet<string> = new Set(['-I', '-isystem', '-iquote', '-idirafter', '-D'])

@@ -3,7 +3,7 @@ import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import type { Language } from '../calls/invocation.ts'
 import { FAMILIES } from '../families/families.ts'
 import { matchOption, type OptionMatch } from '../option-allowlist/option.ts'
-import { driverCommands } from './driver-commands.ts'
+import { driverCommands, withoutTemporaryName } from './driver-commands.ts'
 import { dryRunOf } from './drivers.ts'
 
 // A driver's decision is the commands that it would run for a set of options, without their paths. It shows the effect
@@ -11,7 +11,8 @@ import { dryRunOf } from './drivers.ts'
 
 /** Digests the decision in the output of `-###` or `-v`. Paths are left out, because input trees account for them. */
 export function decisionIn(printed: string): Sha256Hex {
-  const commands = driverCommands(printed.replace(/^#include .*/ms, '')).map(([, ...args]) => {
+  const commands = driverCommands(printed.replace(/^#include .*/ms, '')).map((command) => {
+    const args = withoutTemporaryName(command.slice(1))
     const takesPath = (at: number) => PATH_OPTION.test(args[at] ?? '') || /^(?!-).*[\\/]/.test(args[at + 1] ?? '')
     return args.filter((arg, at) => !/[\\/]/.test(arg) && !takesPath(at) && !takesPath(at - 1))
   })

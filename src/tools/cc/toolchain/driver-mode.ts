@@ -23,7 +23,8 @@ export function askDriverMode(
     await writeFile(join(cwd, 'x.c'), '')
     const env = { PATH: pathFolders.join(delimiter), LC_ALL: 'C', TMPDIR: cwd }
     const { stderr } = await askToIdentify(processes, [driver, '-###', '-c', 'x.c'], { cwd, env })
-    const [command = []] = driverCommands(stderr)
+    // Released toolchain IDs take the language from the name of a clang that compiles in its own process.
+    const [command = []] = stderr.includes('\n (in-process)') ? [] : driverCommands(stderr)
     return { target: /^Target: (\S+)/m.exec(stderr)?.[1], cxx: compilesCxx(command) }
   })
 }

@@ -10,7 +10,7 @@ import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import type { Answer, ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { STARTING_VARIABLES } from '../calls/environment.ts'
 import { readConfiguration, reportedConfigFiles, reportedConfigFolders } from './clang-configuration.ts'
-import { driverCommands } from './driver-commands.ts'
+import { driverCommands, withoutTemporaryName } from './driver-commands.ts'
 import { QueryCache } from './query-cache.ts'
 import { areSpecsUnchanged, mentionsSpecs, reportedSpecs, type SpecsState, specsState } from './reported-specs.ts'
 
@@ -111,7 +111,9 @@ export class Drivers {
     if (searched === undefined) return undefined
     const { read, passed } = reportedSpecs(stderr, searched.stdout, cwd)
     const configs = readConfiguration(reportedConfigFiles(stderr)).files
-    const commands = driverCommands(stderr).map((command) => command.filter((arg) => !/-compilation-dir=/.test(arg)))
+    const commands = driverCommands(stderr).map((command) =>
+      withoutTemporaryName(command).filter((arg) => !/-compilation-dir=/.test(arg)),
+    )
     const clang = args.includes('-v') ? commands.find((command) => command[1] === '-cc1')?.[0] : undefined
     const folders = clang === undefined ? [] : [...reportedConfigFolders(stderr).values(), dirname(clang)]
     return {

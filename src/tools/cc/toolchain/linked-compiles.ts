@@ -3,7 +3,7 @@ import type { Clock } from '../../../base/clock.ts'
 import type { CompilerStart } from '../../../toolchain/registry-entries.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
-import { splitCommand } from '../links/linker-call.ts'
+import { type Command, driverCommands } from './driver-commands.ts'
 import { QueryCache } from './query-cache.ts'
 
 /** A call that compiles and links, and the compiles that are to replace its first half. */
@@ -28,8 +28,6 @@ export function indexOfFlags(options: readonly string[], before: AddedFlags['bef
   const at = before === undefined ? -1 : options.indexOf(before)
   return at < 0 ? options.length : at
 }
-
-type Command = readonly string[]
 
 const NONE: AddedFlags = { flags: [] }
 /** Sets of options, a few hundred bytes each. */
@@ -90,12 +88,10 @@ export class LinkedCompiles {
   ): Promise<readonly Command[] | undefined> {
     const variables = { ...Object.fromEntries(env), LC_ALL: 'C' }
     const answer = await this.#processes.ask([compiler, '-###', ...args], { cwd, env: variables })
-    const lines = answer?.stderr.split('\n').filter((line) => /^ (?!\(in-process\))/.test(line)) ?? []
+    const commands = answer?.exitCode === 0 ? driverCommands(answer.stderr) : []
     const isKept = (arg: string, at: number, args: Command) =>
       !NAMES_OUTPUT.test(arg) && !NAMES_OUTPUT.test(args[at - 1] ?? '') && !TEMPORARY_ASSEMBLY.test(arg)
-    return answer?.exitCode === 0 && lines.length > 0
-      ? lines.map((line) => splitCommand(line).filter(isKept))
-      : undefined
+    return commands.length > 0 ? commands.map((command) => command.filter(isKept)) : undefined
   }
 }
 

@@ -9,9 +9,7 @@ import type { LauncherConnection } from '../../../execution/calls/launcher-conne
 import { slotFor } from '../../../execution/calls/suspension.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ArchitectureCompiles } from '../calls/architectures.ts'
-import { splitCommand } from '../links/linker-call.ts'
-
-type Command = readonly string[]
+import { type Command, clangCommands } from './driver-commands.ts'
 
 /** Sets of options, one digest each. */
 const CONFIRMED_MAX = 1_024
@@ -64,10 +62,8 @@ export class UniversalCommands {
       .run({ argv, stdout: 'discard', stderr: 'send', maxBytes: TOOLCHAIN_ANSWER_MAX_BYTES })
       .finally(() => slot.release())
     if (child?.exitCode !== 0) return undefined
-    const lines = Buffer.from(child.stderr).toString().split('\n')
-    const isCommand = (line: string) => line.startsWith(' "')
-    const hasMessage = lines.some((line) => !isCommand(line) && /(?:warning|error|note|remark): /.test(line))
-    return hasMessage ? undefined : lines.filter(isCommand).map(splitCommand)
+    const printed = Buffer.from(child.stderr).toString()
+    return /^(?! ").*(?:warning|error|note|remark): /m.test(printed) ? undefined : clangCommands(printed)
   }
 }
 

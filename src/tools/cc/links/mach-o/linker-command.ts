@@ -1,4 +1,4 @@
-import { splitCommand } from '../linker-call.ts'
+import { clangCommands } from '../../toolchain/driver-commands.ts'
 
 /** The command with which a driver would start a Mach-O linker. */
 export interface LinkerCommand {
@@ -67,8 +67,7 @@ const LLVM_OPTION = /^-(?:(?:enable|disable)-[\w-]+|threads)(?:=\w+)?$/
 
 /** Parses what `-###` prints in the C locale. Returns a reason if the link may use files that cannot be tracked. */
 export function parseLinkerCommand(printed: string): LinkerCommand | string {
-  const [command, ...further] = printed.split('\n').filter((line) => line.startsWith(' "'))
-  const [program, ...args] = splitCommand(command ?? '')
+  const [[program, ...args] = [], ...further] = clangCommands(printed)
   if (program === undefined || further.length > 0) return 'the compiler would not run exactly one program'
   const found: { readonly means: Meaning; readonly value: string }[] = []
   for (let at = 0; at < args.length; at += 1) {
