@@ -1,6 +1,6 @@
 /** The directories of `src`. Each imports only from itself and from those before it. */
 const LAYERS = [
-  ...['base', 'inputs', 'action', 'toolchain', 'observer', 'sandbox', 'protocols', 'cache'],
+  ...['base', 'inputs', 'action', 'observer', 'toolchain', 'sandbox', 'protocols', 'cache'],
   ...['scheduler/peers', 'scheduler/placing', 'shipping'],
   ...['execution/calls', 'execution/remote', 'contract', 'worker'],
   ...['privacy', 'executors', 'planning', 'verification'].map((name) => `execution/${name}`),

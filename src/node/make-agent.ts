@@ -26,6 +26,7 @@ import type { Privacy } from '../execution/privacy/privacy.ts'
 import { createRemoteCompile } from '../execution/remote/remote-compile.ts'
 import type { SamplingTotals } from '../execution/verification/sampling-ledger.ts'
 import type { Speculator } from '../look-ahead/speculation/speculator.ts'
+import { observerBeside } from '../observer/observer-program.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { SessionPool } from '../protocols/session-pool.ts'
 import type { LoadInterest } from '../scheduler/peers/load-interest.ts'
@@ -35,6 +36,7 @@ import { JobCosts, JobMemory } from '../scheduler/placing/job-costs.ts'
 import { type Processor, RelativeSpeeds, speedRatio } from '../scheduler/placing/relative-speeds.ts'
 import type { ToolchainsInUse } from '../shipping/toolchains-in-use.ts'
 import type { History } from '../status/history/history.ts'
+import { Queries } from '../toolchain/queries.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
 import type { ToolClient } from '../tools/definition.ts'
 import { reasonText } from '../tools/reasons.ts'
@@ -209,6 +211,9 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
   const { clock, random, log, settings, stateDirectory } = basics
   const { mesh, sessions, peers, elsewhere, compilers, files, shared, jobs, localSlots, lightSlots, freeCores } = parts
   const { processes, toolchains } = compilers
+  const directory = observerBeside(parts.launcher)
+  const logDirectory = temporaryFolder(stateDirectory)
+  const observer = directory === undefined ? undefined : { directory, logDirectory, random, table: basics.table }
   const costs = new JobCosts()
   const speedOf = (peer: PeerId) => speedRatio(peers.get(peer)?.announcement, parts.processor)
   const relativeSpeeds = new RelativeSpeeds({ clock, speedOf }, { measures: settings.fixedLoad === undefined })
@@ -241,6 +246,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     toolchains,
     toolchainsInUse,
     processes,
+    queries: new Queries({ ...basics, processes, observer }),
     scratchFolder: scratchParent(stateDirectory),
     launcherPath: parts.launcher,
     followLibrary: parts.followLibrary,

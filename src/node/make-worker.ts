@@ -10,6 +10,7 @@ import type { PeerId } from '../protocols/mesh.ts'
 import { sandboxProof } from '../sandbox/sandbox-proof.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import type { RecentClients } from '../scheduler/peers/recent-clients.ts'
+import { Queries } from '../toolchain/queries.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
 import { searchFolders } from '../toolchain/toolchain-discovery.ts'
 import type { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
@@ -68,6 +69,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     ...unlisted,
     processes,
     toolchains,
+    queries: new Queries({ clock, processes }),
     blobs: cache.blobs,
     scratchFolder: proved.temporaryFolder,
   }

@@ -13,6 +13,7 @@ import type { Announcement } from '../protocols/announcement.ts'
 import type { Mesh, PeerId } from '../protocols/mesh.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import type { Dispatcher } from '../scheduler/placing/dispatcher.ts'
+import type { Queries } from '../toolchain/queries.ts'
 import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
 import type { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
 
@@ -25,6 +26,7 @@ interface Host {
   readonly scratchFolder: string
   readonly table: PathTable
   readonly processes: ToolchainProcesses
+  readonly queries: Queries
   readonly toolchains: ToolchainRegistry
   /** The steps to take when the node stops. */
   readonly stops: { add(step: () => unknown): void }

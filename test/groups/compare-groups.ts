@@ -9,6 +9,7 @@ import { silentLog } from '../../src/base/log.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import type { RunInNode } from '../../src/execution/executors/run-in-node.ts'
 import { disk } from '../../src/inputs/reads.ts'
+import { Queries } from '../../src/toolchain/queries.ts'
 import type { CompileInvocation } from '../../src/tools/cc/calls/invocation.ts'
 import { parseInvocation } from '../../src/tools/cc/calls/parse-invocation.ts'
 import { preprocessArgs } from '../../src/tools/cc/compatible/commands.ts'
@@ -83,6 +84,7 @@ export function compareGroups({ compiler, mode }: ComparedPreprocessor, calls: r
       return child
     }
     const groups = new PreprocessorGroups({
+      queries: new Queries({ clock: systemClock }),
       clock: systemClock,
       log: silentLog,
       random: systemRandom,

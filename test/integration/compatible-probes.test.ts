@@ -10,9 +10,10 @@ import type { RemoteCompile } from '../../src/execution/remote/remote-compile.ts
 import { disk } from '../../src/inputs/reads.ts'
 import { decompress } from '../../src/protocols/compression.ts'
 import type { PeerId } from '../../src/protocols/mesh.ts'
+import { Queries } from '../../src/toolchain/queries.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses as processes } from '../../src/toolchain/toolchain-process.ts'
-import { DriverQueries } from '../../src/tools/cc/compatible/driver-queries.ts'
+import { driverQueries } from '../../src/tools/cc/compatible/driver-queries.ts'
 import type { CompileNeeds } from '../../src/tools/cc/compatible/options.ts'
 import { probeRunner } from '../../src/tools/cc/compatible/run-probe.ts'
 import { Drivers } from '../../src/tools/cc/toolchain/drivers.ts'
@@ -58,7 +59,7 @@ suite('probes of a compatible compiler', { skip: programsMissing('clang-19') || 
         clock,
         processes,
         files: disk,
-        driverQueries: new DriverQueries(new Drivers({ clock, processes })),
+        driverQueries: driverQueries(new Drivers({ clock, queries: new Queries({ clock }) })),
         privacy: { marksFiles: () => false },
         compileOn: worker(mkdtempSync(join(folder, 'worker-')), CLANG, quirk),
         scratchParent,

@@ -8,6 +8,7 @@ import { systemClock } from '../../src/base/clock.ts'
 import { sha256 } from '../../src/base/data/digest.ts'
 import { systemSyncFiles } from '../../src/base/files/system-sync-files.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
+import { Queries } from '../../src/toolchain/queries.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
 import { toolchainProcesses } from '../../src/toolchain/toolchain-process.ts'
 import { LinkClosures } from '../../src/tools/cc/links/link-closure.ts'
@@ -243,6 +244,7 @@ describe('a configure test is done anew', () => {
 
 describe('what a link reads is what its linker says that it read:', () => {
   const closures = new LinkClosures({
+    queries: new Queries({ clock: systemClock }),
     files: new PathTable({ files: systemSyncFiles(), clock: systemClock }),
     processes: toolchainProcesses,
     clock: systemClock,

@@ -13,6 +13,7 @@ import { callOf } from '../../src/execution/calls/call.ts'
 import { Dependencies } from '../../src/inputs/dependencies.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
 import { disk } from '../../src/inputs/reads.ts'
+import { Queries } from '../../src/toolchain/queries.ts'
 import { toolchainProcesses as processes } from '../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../src/toolchain/toolchain-registry.ts'
 import { compilerTool } from '../../src/tools/cc/plans/compiler-tool.ts'
@@ -31,7 +32,8 @@ const clock = { ...systemClock, wallTime: () => systemClock.wallTime() + 2 * TIM
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-noted-reads-')))
 const table = new PathTable({ files: systemSyncFiles(), clock })
 const toolchains = new ToolchainRegistry({ kindOf, clock, log: silentLog, table }, { cacheFile: `${root}/known.json` })
-const drivers = new Drivers({ clock, processes, table })
+const queries = new Queries({ clock })
+const drivers = new Drivers({ clock, queries, table })
 const { components: rig } = agentBench()
 const tool = compilerTool({
   ...rig,
@@ -40,7 +42,7 @@ const tool = compilerTool({
   toolchains,
   files: disk,
   nativeTuning: new NativeTuning({ drivers, files: disk }),
-  implicitOptions: new ImplicitOptions({ clock, drivers, files: disk }),
+  implicitOptions: new ImplicitOptions({ clock, drivers, queries, files: disk }),
   treePacker: new TreePacker({
     clock,
     trees: createTreeBuilder({ clock, table, processes, mayBeShown: () => true }),

@@ -67,8 +67,8 @@ export const TREE_ROUNDS_MAX = 3
  * headers arrive within 0.1 s.
  */
 export const CONTENTS_WAIT_MS = 2_000
-/** Cached runs of compiler drivers, about 15 KiB each. A set of options takes one to four. */
-export const DRIVER_RUNS_MAX = 1_024
+/** The sets of compiler options about which a node remembers what it has observed. */
+export const OPTION_SETS_MAX = 1_024
 /** Values without effect on a driver after which a variable's further values are not tried, unless they are paths. */
 export const HARMLESS_VALUES_MAX = 4
 /** Variables whose values are remembered for that, per set of options. Linux's build exports about 200. */
@@ -103,8 +103,6 @@ export const RESPONSE_FILE_MAX_DEPTH = 16
 export const COMPILE_ARGUMENTS_MAX_BYTES = 2 * MIB
 /** Retry delay when every worker for another platform is busy: the call cannot run anywhere else. */
 export const PROGRAM_BUSY_PAUSE_MS = 250
-/** How long the result of testing whether a compiler can link is valid: someone may install the C library. */
-export const PROGRAM_COMPILER_RETRY_MS = 60_000
 /** Files sent with one call to a worker of another platform: sources, project headers, the objects of a large link. */
 export const PROGRAM_FILES_MAX = 20_000
 /** Environment variables sent with a compile: those for locale and reproducible dates, with headroom. */
@@ -208,10 +206,6 @@ export const CONFIGURATION_FILES_MAX = 64
 export const TOOLCHAIN_PATHS_MAX = 512
 /** How long resolved compiler names and a worker's checks of tree files are cached, saving a stat per file and call. */
 export const TOOLCHAIN_FRESH_MS = 1_000
-/** Cached probes of a compiler's diagnostics in one locale. Users have one locale and a few compilers. */
-export const DIAGNOSTICS_PROBES_MAX = 64
-/** How long the probe of a compiler that prints diagnostics is valid: someone may install a locale. */
-export const DIAGNOSTICS_PROBE_FRESH_MS = 60_000
 
 /** Peers' toolchains that this node offers an equivalent of: four per platform, gcc and clang for C and C++. */
 export const EQUIVALENT_TOOLCHAINS_MAX = 32
@@ -425,8 +419,6 @@ export const INCLUDE_CLOSURE_MISSING_MAX = 100_000
 export const INCLUDE_FILE_REQUESTS_MAX = 10_000
 /** Rounds of resolving computed includes with macros from newly included files. The most seen is 2. */
 export const INCLUDE_COMPUTED_ROUNDS_MAX = 16
-/** Default search paths cached: one per toolchain, language and set of target options. */
-export const SEARCH_PATHS_MAX = 256
 /** Search paths cached by command line minus the source, about 4 KiB each. Some builds vary `-D` per source. */
 export const SEARCH_ANSWERS_MAX = 4_000
 /** Whole input trees cached. One of LLVM takes about 20 KiB, and half of this is sure to be kept. */
@@ -445,10 +437,6 @@ export const DEFERRED_STORES_MEMORY_SHARE = 1 / 32
 export const REPORTED_INCLUDES_AT_ONCE_MAX = 4
 /** The preprocessed text that one of them may print. A source that uses much of Boost has 10 MiB. */
 export const REPORTED_INCLUDES_TEXT_MAX_BYTES = 64 * MIB
-/** Precompiled headers of clang whose inputs are cached: one or two per build target. */
-export const PRECOMPILED_ANSWERS_MAX = 128
-/** Cached compiler answers about linking, about 4 KiB each: one per toolchain, directory and set of link options. */
-export const LINKER_ANSWERS_MAX = 256
 /**
  * Files whose digest and directives are saved for the next start (about 0.3 KiB each), and the total saved size. Per
  * 1,000 files, loading takes 4 ms and saving 2 ms.
@@ -457,7 +445,9 @@ export const SAVED_FILES_MAX = 20_000
 export const SAVED_MEMORY_MAX_BYTES = 16 * MIB
 /** How often the scanner's cache is saved while it changes. A killed node loses at most this much work. */
 export const SAVE_MEMORY_INTERVAL_MS = 60_000
-/** Retry delay for a compiler that did not answer a query: it may have been short of memory. */
+/** Cached answers of compilers, from 1 to 50 KiB each. A set of options takes three to six. */
+export const QUERY_ANSWERS_MAX = 4_096
+/** When a query is repeated if it has failed, perhaps for lack of memory, or if nothing shows that its answer has changed. */
 export const QUERY_RETRY_MS = 60_000
 /** Verdicts on compatible compilers: up to six for each pair of compilers and target. */
 export const COMPATIBLE_VERDICTS_MAX = 512

@@ -1,19 +1,18 @@
 import type { LookupThrottle } from '../../execution/executors/lookup-throttle.ts'
 import type { ToolComponents } from '../../execution/planning/components.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
+import type { Queries } from '../../toolchain/queries.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
 import type { Tolerance } from './calls/invocation.ts'
 import type { FileReader } from './calls/local-files.ts'
 import type { DriverQueries } from './compatible/driver-queries.ts'
 import type { QualifiedCompilers } from './compatible/qualified-compilers.ts'
-import type { DiagnosticsProbe } from './diagnostics/diagnostics-probe.ts'
 import type { GroupVerdicts } from './grouped/group-verdicts.ts'
 import type { PreprocessorGroups } from './grouped/preprocessor-groups.ts'
 import type { PrecompiledHeaders } from './keys/precompiled-headers.ts'
 import type { LinkInputs } from './links/link-inputs.ts'
 import type { LinkResults } from './links/link-results.ts'
 import type { LinkerVerdicts } from './links/mach-o/linker-verdicts.ts'
-import type { LtoCompilers } from './lto/lto-compilers.ts'
 import type { CcObserving } from './observed/components.ts'
 import type { CompatibleLedger } from './plans/compatible-ledger.ts'
 import type { LinkCosts } from './plans/link-costs.ts'
@@ -21,9 +20,8 @@ import type { ScannerChecks } from './plans/scanner-checks.ts'
 import type { TreePacker } from './plans/tree-packer.ts'
 import type { Decision, DecisionQuery } from './toolchain/driver-decisions.ts'
 import type { ImplicitOptions } from './toolchain/implicit-options.ts'
-import type { LinkedCompiles } from './toolchain/linked-compiles.ts'
+import type { AddedFlags, LinkingCall } from './toolchain/linked-compiles.ts'
 import type { NativeTuning } from './toolchain/native-tuning.ts'
-import type { UniversalCommands } from './toolchain/universal-commands.ts'
 
 /** What a node needs to use compatible compilers. */
 export interface CompatibleComponents {
@@ -52,15 +50,13 @@ export interface LinkComponents {
 export interface CcComponents extends ToolComponents {
   readonly files: FileReader
   readonly toolchains: Pick<ToolchainRegistry, 'byDriver' | 'runsOtherPrograms' | 'pathStatesOf'>
-  readonly ltoCompilers?: Pick<LtoCompilers, 'prepare'>
+  readonly queries: Queries
   readonly compatible?: CompatibleComponents | undefined
   readonly groups?: GroupComponents | undefined
-  readonly linkedCompiles: Pick<LinkedCompiles, 'addedFlags'>
-  readonly universalCommands: Pick<UniversalCommands, 'confirm'>
+  readonly linkedCompiles: { addedFlags(call: LinkingCall): Promise<AddedFlags | undefined> }
   readonly driverDecisions: { of(query: DecisionQuery): Promise<Decision | undefined> }
   readonly nativeTuning: Pick<NativeTuning, 'concrete' | 'asTyped'>
   readonly implicitOptions: Pick<ImplicitOptions, 'plain' | 'withInputs'>
-  readonly diagnosticsProbe: Pick<DiagnosticsProbe, 'messageLocale' | 'hear' | 'colours' | 'askColours'>
   readonly treePacker: Pick<TreePacker, 'pack' | 'packLocalOnly' | 'mayGoTo'>
   readonly scannerChecks: ScannerChecks
   readonly precompiled: Pick<PrecompiledHeaders, 'store' | 'expect'>

@@ -9,10 +9,9 @@ import { observerBeside } from '../../observer/observer-program.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { ClientHost } from '../host.ts'
 import { vouchedFor } from './calls/unlisted-options.ts'
-import { DriverQueries } from './compatible/driver-queries.ts'
+import { driverQueries } from './compatible/driver-queries.ts'
 import { startQualification } from './compatible/start-qualification.ts'
 import type { GroupComponents, LinkComponents } from './components.ts'
-import { DiagnosticsProbe } from './diagnostics/diagnostics-probe.ts'
 import { GroupVerdicts } from './grouped/group-verdicts.ts'
 import { PreprocessorGroups } from './grouped/preprocessor-groups.ts'
 import { probeGroups } from './grouped/probe.ts'
@@ -23,19 +22,16 @@ import { LinkInputs } from './links/link-inputs.ts'
 import { LinkResults } from './links/link-results.ts'
 import { probeLinker } from './links/mach-o/linker-probe.ts'
 import { LinkerVerdicts } from './links/mach-o/linker-verdicts.ts'
-import { LtoCompilers } from './lto/lto-compilers.ts'
 import { ccObserving } from './observed/components.ts'
 import { CompatibleLedger } from './plans/compatible-ledger.ts'
 import { LinkCosts } from './plans/link-costs.ts'
 import { ScannerChecks } from './plans/scanner-checks.ts'
 import { TreePacker } from './plans/tree-packer.ts'
-import { AnswerChecks } from './toolchain/answer-checks.ts'
 import { type DecisionQuery, driverDecision } from './toolchain/driver-decisions.ts'
 import { Drivers } from './toolchain/drivers.ts'
 import { ImplicitOptions } from './toolchain/implicit-options.ts'
-import { LinkedCompiles } from './toolchain/linked-compiles.ts'
+import { addedFlags, type LinkingCall } from './toolchain/linked-compiles.ts'
 import { NativeTuning } from './toolchain/native-tuning.ts'
-import { UniversalCommands } from './toolchain/universal-commands.ts'
 import { StoredIncludeReports } from './trees/include-reports.ts'
 import { readMemory, ScanCacheSaver } from './trees/scan-cache-saver.ts'
 import { mayBeShown } from './trees/shown-folders.ts'
@@ -44,13 +40,12 @@ import { treesOnWindows } from './trees/trees-on-windows.ts'
 
 /** Builds the components for C and C++ once for a node, since other tools build on them. */
 export const ccComponents = oncePerObject((host: ClientHost) => {
-  const { clock, log, self, settings, stateDirectory, version, stops, processes, announcementOf, table } = host
+  const { clock, log, self, settings, stateDirectory, version, stops, processes, queries, announcementOf, table } = host
   const memoryFile = { file: join(stateDirectory, 'files.json'), version }
   const saved = readMemory(memoryFile)
   const reports = new StoredIncludeReports({ log }, { stateDirectory })
   stops.add(() => reports.close())
-  const answerChecks = makeAnswerChecks(host)
-  const seen = { clock, table, processes, answerChecks, saved, reports, scanLarge: scansInThreads() }
+  const seen = { clock, table, processes, queries, saved, reports, scanLarge: scansInThreads() }
   const scanAhead =
     host.cores >= THREAD_CORES_MIN
       ? new ScanAhead({ clock, table, startThread: startCrawlThread }, { isEager: OFFLOADS_EAGERLY })
@@ -70,7 +65,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     sharesDebugInfo: settings.sharedDebugInfo,
   })
   stops.add(() => scanCache.stop())
-  const drivers = new Drivers({ clock, processes, table })
+  const drivers = new Drivers(host)
   const scannerChecks = new ScannerChecks({
     clock,
     log,
@@ -84,7 +79,6 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     observing: observerDirectory ? ccObserving({ ...host, drivers, observerDirectory }) : undefined,
     vouched: vouchedFor(settings.safeOptions),
     files: disk,
-    answerChecks,
     trees,
     scanCache,
     treePacker,
@@ -95,36 +89,20 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
         return settings.compatible
       },
       compilers: startQualification(host),
-      drivers: new DriverQueries(drivers),
+      drivers: driverQueries(drivers),
       ledger: new CompatibleLedger({ clock }),
     },
-    ltoCompilers: new LtoCompilers(host),
-    linkedCompiles: new LinkedCompiles({ clock, processes }),
-    universalCommands: new UniversalCommands(host),
+    linkedCompiles: { addedFlags: (call: LinkingCall) => addedFlags(queries, call) },
     driverDecisions: { of: (query: DecisionQuery) => driverDecision(drivers, query) },
     nativeTuning: new NativeTuning({ drivers, files: disk }),
-    implicitOptions: new ImplicitOptions({ clock, drivers, answerChecks, files: disk }),
-    diagnosticsProbe: new DiagnosticsProbe({ clock }),
+    implicitOptions: new ImplicitOptions({ clock, drivers, queries, files: disk }),
     localOnlyLookups: new LookupThrottle(),
     // Version 0.1.0 announces no version.
     honoursFormat: (peer: PeerId) => peer === self || announcementOf(peer)?.version !== undefined,
     groups: isWindows ? undefined : groupComponents(host),
-    links: isWindows ? undefined : linkComponents(host, answerChecks),
+    links: isWindows ? undefined : linkComponents(host),
   }
 })
-
-function makeAnswerChecks({
-  clock,
-  table,
-  nodeState,
-  random,
-  launcherPath,
-  temporaryFolder,
-}: ClientHost): AnswerChecks {
-  const directory = observerBeside(launcherPath)
-  const observer = directory && { program: join(directory, 'observe'), logDirectory: temporaryFolder, random, table }
-  return new AnswerChecks({ clock, nodeState, observer: observer || undefined })
-}
 
 function groupComponents(host: ClientHost): GroupComponents {
   const { clock, log, stateDirectory, stops } = host
@@ -135,10 +113,11 @@ function groupComponents(host: ClientHost): GroupComponents {
   return { verdicts, processes: new PreprocessorGroups(host) }
 }
 
-function linkComponents(host: ClientHost, answerChecks: AnswerChecks): LinkComponents {
+function linkComponents(host: ClientHost): LinkComponents {
   const { clock, log, stateDirectory, temporaryFolder, processes, table: files } = host
-  const inputs = new LinkInputs({ ...host, answerChecks })
+  const inputs = new LinkInputs(host)
   const verdicts = new LinkerVerdicts({
+    queries: host.queries,
     clock,
     log,
     file: systemStateFile(join(stateDirectory, 'probed-linkers')),

@@ -4,7 +4,6 @@ import type { ToolDefinition } from '../definition.ts'
 import { gccStylePaths } from '../shared/named-paths.ts'
 import { untouchedTidy } from './source-plan.ts'
 import { TIDY_TOOLCHAINS } from './tidy-identity.ts'
-import { TidyQueries } from './tidy-queries.ts'
 import { TIDY_RULES } from './tidy-requests.ts'
 import { tidyTool } from './tidy-tool.ts'
 
@@ -12,11 +11,7 @@ export const CLANG_TIDY: ToolDefinition = {
   programs: { names: ['clang-tidy'], isCompiler: false, startedBy: [] },
   toolchains: TIDY_TOOLCHAINS,
   client(host) {
-    const { clock, processes, table, scratchFolder: temporaryFolder } = host
-    const tool = tidyTool({
-      ...ccComponents(host),
-      tidyQueries: new TidyQueries({ clock, processes, table, temporaryFolder }),
-    })
+    const tool = tidyTool(ccComponents(host))
     return { toolFor: () => tool }
   },
   describe: (call) => untouchedTidy(call, 'node-silent'),

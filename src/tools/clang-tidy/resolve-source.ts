@@ -9,9 +9,9 @@ import { type CompilationDatabase, findDatabase } from './compilation-database.t
 import { compileOf, type TidyAction, type TidyCompile } from './tidy-action.ts'
 import type { TidyCommand } from './tidy-command.ts'
 import type { TidyConfig } from './tidy-config.ts'
-import type { TidyQueries } from './tidy-queries.ts'
+import { configOf, type TidyQueriesComponents } from './tidy-queries.ts'
 
-export type TidyComponents = CcComponents & { readonly tidyQueries: TidyQueries }
+export type TidyComponents = CcComponents & TidyQueriesComponents
 
 /** What clang-tidy will do for one source of a call. */
 export interface ResolvedSource {
@@ -25,12 +25,13 @@ export interface ResolvedSource {
 
 /** Finds a source's entry in the database and its configuration. Returns a reason if its inputs cannot be listed. */
 export async function resolveSource(
-  { tidyQueries, files, table }: TidyComponents,
+  components: TidyComponents,
   { hello: { cwd }, env }: Call,
   toolchain: Toolchain,
   { options, sources: [first = ''], buildPath, flags }: TidyCommand,
   source: string,
 ): Promise<ResolvedSource | LocalReason> {
+  const { files, table } = components
   const start = buildPath === undefined ? dirname(inFolder(cwd, first)) : inFolder(cwd, buildPath)
   const database = flags ? undefined : findDatabase(table, start)
   // Without an entry, clang-tidy infers the flags from other entries. With several, it checks the source once for each.
@@ -41,7 +42,7 @@ export async function resolveSource(
   const entry = listed && { ...listed, arguments: expanded }
   const action = flags ? { options, source, flags } : entry && !another ? { options, source, entry } : undefined
   if (action === undefined) return 'no-database-entry'
-  const config = await tidyQueries.config(toolchain, action, cwd)
+  const config = await configOf(components, toolchain, action, cwd)
   if (config === undefined) return 'tidy-config'
   const compile = compileOf(action, { toolchain, config, cwd, env }, files)
   return typeof compile === 'string' ? compile : { action, config, compile, database, responseFiles }
@@ -61,7 +62,7 @@ export async function resolveFiles(
   toolchain: Toolchain,
   command: TidyCommand,
 ): Promise<readonly CheckedFile[] | LocalReason> {
-  const { tidyQueries, files } = components
+  const { files } = components
   const {
     hello: { cwd },
     env,
@@ -84,7 +85,7 @@ export async function resolveFiles(
     }
     const database = first?.database
     if (database === undefined || database.entriesOf(inFolder(cwd, source)).length > 0) return 'no-database-entry'
-    const config = await tidyQueries.config(toolchain, { options, source, flags: [] }, cwd)
+    const config = await configOf(components, toolchain, { options, source, flags: [] }, cwd)
     if (config === undefined) return 'tidy-config'
     models ??= database.sources
       .flatMap(database.entriesOf)

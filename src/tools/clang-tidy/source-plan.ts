@@ -24,6 +24,7 @@ import { type ResolvedSource, resolveSource, type TidyComponents } from './resol
 import { configuredPath, requestArgs, TIDY_VARIABLES } from './tidy-action.ts'
 import { parseTidyCommand, valuesOf } from './tidy-command.ts'
 import { CONFIG_NAME, STYLE_NAMES } from './tidy-config.ts'
+import { frontendOf } from './tidy-queries.ts'
 import { decodeReport, isClean, isRepeatable } from './tidy-report.ts'
 
 const TOOL = 'clang-tidy'
@@ -126,7 +127,7 @@ async function scan(components: TidyComponents, call: Call): Promise<Scanned | L
     ...[CONFIG_NAME, ...STYLE_NAMES].flatMap((name) => pathsAbove(spellings, name)),
   ]
   const variables = TIDY_VARIABLES.flatMap((name) => (env.has(name) ? `${name}=${env.get(name)}` : []))
-  const frontend = await components.tidyQueries.frontend(toolchain, compile, env)
+  const frontend = await frontendOf(components, toolchain, compile, env)
   const packed =
     frontend &&
     (await components.treePacker.pack({

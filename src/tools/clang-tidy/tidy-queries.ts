@@ -1,16 +1,14 @@
 import { writeFile } from 'node:fs/promises'
 import { dirname, isAbsolute, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import type { Clock } from '../../base/clock.ts'
-import { sha256 } from '../../base/data/digest.ts'
 import { absolutePath, isDevice } from '../../base/paths/file-name.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 import { listConfigFolder } from '../../toolchain/config-folders.ts'
+import type { Queries, RunQuery } from '../../toolchain/queries.ts'
 import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
 import type { Toolchain } from '../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../toolchain/toolchain-process.ts'
 import { reportedConfigFolders } from '../cc/toolchain/clang-configuration.ts'
-import { QueryCache } from '../cc/toolchain/query-cache.ts'
 import { type Frontend, pathsAbove } from '../cc/trees/frontend.ts'
 import { DATABASE_NAME } from './compilation-database.ts'
 import { type MergeInit, mergeReports } from './merge-reports.ts'
@@ -20,116 +18,131 @@ import { CONFIG_NAME, namesAnalyzerFiles, parseConfig, type TidyConfig } from '.
 import { TIDY_PROBE_CONFIG } from './tidy-identity.ts'
 import { reportOf } from './tidy-report.ts'
 
-export interface TidyQueriesComponents extends MergeProbeComponents {
-  readonly clock: Clock
+export interface TidyQueriesComponents {
+  readonly queries: Queries
   readonly table: PathTable
+  readonly processes: ToolchainProcesses
+  readonly scratchFolder: string
 }
 
 type Program = Pick<Toolchain, 'id' | 'driver'>
 
-const ANSWERS_MAX = 256
+const CONFIGS_MAX = 256
 const CONFIG_MAX_BYTES = 2 ** 20
-const TEXT = { of: (bytes: Buffer) => bytes.toString('latin1'), keptMax: ANSWERS_MAX }
+const TEXT = { of: (bytes: Buffer) => bytes.toString('latin1'), keptMax: CONFIGS_MAX }
 
-/** Asks this machine's clang-tidy what only it can tell, and caches the answers. */
-export class TidyQueries {
-  readonly #components: TidyQueriesComponents
-  readonly #configs: QueryCache<TidyConfig | undefined>
-  readonly #configFolders: QueryCache<readonly string[] | undefined>
-  readonly #merging: QueryCache<Awaited<ReturnType<typeof probeMerging>>>
+// Asks this machine's clang-tidy what only it can tell.
 
-  constructor(components: TidyQueriesComponents) {
-    this.#components = components
-    this.#configs = new QueryCache(components.clock, ANSWERS_MAX)
-    this.#configFolders = new QueryCache(components.clock, ANSWERS_MAX)
-    this.#merging = new QueryCache(components.clock, ANSWERS_MAX)
+/** The configuration of a source. Undefined unless it is understood, and that of the working directory as well. */
+export async function configOf(
+  components: TidyQueriesComponents,
+  program: Program,
+  action: TidyAction,
+  cwd: string,
+): Promise<TidyConfig | undefined> {
+  const ofDirectory = await parsedConfig(
+    components,
+    program,
+    { options: action.options, source: CONFIG_NAME, flags: [] },
+    cwd,
+  )
+  return ofDirectory && parsedConfig(components, program, action, cwd)
+}
+
+/** Undefined if clang-tidy rejects the configuration or the options, or if they name further inputs. */
+async function parsedConfig(
+  components: TidyQueriesComponents,
+  { id, driver }: Program,
+  action: TidyAction,
+  cwd: string,
+): Promise<TidyConfig | undefined> {
+  const before = configTexts(components.table, action, cwd)
+  if (before === undefined || namesAnalyzerFiles(before)) return undefined
+  const parse = async (run: RunQuery) => {
+    const answer = await run({ argv: [driver, ...configArgs(action)], cwd, env: { PWD: cwd } })
+    const isSound =
+      answer?.exitCode === 0 && answer.stderr === '' && configTexts(components.table, action, cwd) === before
+    return isSound ? parseConfig(answer.stdout) : undefined
   }
+  // Sources with the same configuration files share the answer.
+  return ask(components.queries, 'configuration', [id, before], parse)
+}
 
-  /** The configuration of a source. Undefined unless it is understood, and that of the working directory as well. */
-  async config(program: Program, action: TidyAction, cwd: string): Promise<TidyConfig | undefined> {
-    const ofDirectory = await this.#config(program, { options: action.options, source: CONFIG_NAME, flags: [] }, cwd)
-    return ofDirectory && this.#config(program, action, cwd)
+/** The options, and the contents of all files that the configuration may come from. */
+function configTexts(table: PathTable, action: TidyAction, cwd: string): string | undefined {
+  const { options } = action
+  const source = absolutePath(cwd, configuredPath(action))
+  const named = valuesOf(options, 'config-file').map((name) => absolutePath(cwd, name))
+  const isPresent = (path: string) => table.file(path).state !== 'absent'
+  const present = [...named, ...pathsAbove([source], CONFIG_NAME)].filter(isPresent)
+  const contents = present.flatMap((path) => {
+    const file = table.entry(path)
+    return isDevice(path) || (file.stat?.size ?? 0) > CONFIG_MAX_BYTES ? [] : (table.fact(file, TEXT) ?? [])
+  })
+  if (contents.length < present.length) return undefined
+  return [...options, ...present, ...contents].join('\0')
+}
+
+/** How the tree builder queries clang-tidy for a compile. Undefined if the compile has inputs that a tree cannot list. */
+export async function frontendOf(
+  components: TidyQueriesComponents,
+  program: Program,
+  { cwd, compiler }: TidyCompile,
+  env: ReadonlyMap<string, string>,
+): Promise<Frontend | undefined> {
+  // The static analyzer reads the body of a function from `FUNCTION.model` in the compile's directory.
+  if (components.table.namesLike(cwd, '*.model').length > 0) return undefined
+  const processes = asCompiler(components, program, compiler)
+  const home = env.get('HOME') ?? ''
+  const parse = async () => {
+    const answer = await processes.ask(['', '-v', '-x', 'c'], { cwd, env: { HOME: home } })
+    return answer?.exitCode === 0 ? [...reportedConfigFolders(answer.stderr).values()] : undefined
   }
+  const reported = await ask(components.queries, 'directories', [program.id, compiler, home], parse)
+  if (reported === undefined) return undefined
+  // A search path is refused if one of clang's `.cfg` files was read, so it is queried again when there is a new one.
+  const configFolders = [...reported, ...[dirname(compiler ?? program.driver)].filter(isAbsolute)].map(listConfigFolder)
+  return { state: JSON.stringify([compiler, configFolders]), processes, configName: CONFIG_NAME }
+}
 
-  /** Undefined if clang-tidy rejects the configuration or the options, or if they name further inputs. */
-  async #config({ id, driver }: Program, action: TidyAction, cwd: string): Promise<TidyConfig | undefined> {
-    const before = this.#configTexts(action, cwd)
-    if (before === undefined || namesAnalyzerFiles(before)) return undefined
-    const ask = async () => {
-      const answer = await this.#components.processes.ask([driver, ...configArgs(action)], { cwd, env: { PWD: cwd } })
-      const isSound = answer?.exitCode === 0 && answer.stderr === '' && this.#configTexts(action, cwd) === before
-      return isSound ? parseConfig(answer.stdout) : undefined
-    }
-    return this.#configs.get(sha256(id + before), ask)
-  }
-
-  /** The options, and the contents of all files that the configuration may come from. */
-  #configTexts(action: TidyAction, cwd: string): string | undefined {
-    const { options } = action
-    const source = absolutePath(cwd, configuredPath(action))
-    const { table } = this.#components
-    const named = valuesOf(options, 'config-file').map((name) => absolutePath(cwd, name))
-    const isPresent = (path: string) => table.file(path).state !== 'absent'
-    const present = [...named, ...pathsAbove([source], CONFIG_NAME)].filter(isPresent)
-    const contents = present.flatMap((path) => {
-      const file = table.entry(path)
-      return isDevice(path) || (file.stat?.size ?? 0) > CONFIG_MAX_BYTES ? [] : (table.fact(file, TEXT) ?? [])
-    })
-    if (contents.length < present.length) return undefined
-    return [...options, ...present, ...contents].join('\0')
-  }
-
-  /** How the tree builder queries clang-tidy for a compile. Undefined if the compile has inputs that a tree cannot list. */
-  async frontend(
-    program: Program,
-    { cwd, compiler }: TidyCompile,
-    env: ReadonlyMap<string, string>,
-  ): Promise<Frontend | undefined> {
-    // The static analyzer reads the body of a function from `FUNCTION.model` in the compile's directory.
-    if (this.#components.table.namesLike(cwd, '*.model').length > 0) return undefined
-    const processes = this.#asCompiler(program, compiler)
-    const home = env.get('HOME') ?? ''
-    const ask = async () => {
-      const answer = await processes.ask(['', '-v', '-x', 'c'], { cwd, env: { HOME: home } })
-      return answer?.exitCode === 0 ? [...reportedConfigFolders(answer.stderr).values()] : undefined
-    }
-    const reported = await this.#configFolders.get([program.id, compiler, home].join('\0'), ask)
-    if (reported === undefined) return undefined
-    // A search path is refused if one of clang's `.cfg` files was read, so it is queried again when there is a new one.
-    const configFolders = [...reported, ...[dirname(compiler ?? program.driver)].filter(isAbsolute)].map(
-      listConfigFolder,
-    )
-    return { state: JSON.stringify([compiler, configFolders]), processes, configName: CONFIG_NAME }
-  }
-
-  /** Answers queries for a compiler's search path by checking an empty source. It refuses all others. */
-  #asCompiler({ driver }: Program, compiler: string | undefined): ToolchainProcesses {
-    const { processes, temporaryFolder } = this.#components
-    return {
-      async ask([, ...args], init) {
-        if (!args.includes('-v')) return undefined
-        const flags = args.filter((arg) => !['-E', '-o', '/dev/null'].includes(arg))
-        return inScratchFolder(temporaryFolder, async (folder) => {
-          const file = join(folder, 'empty.c')
-          const entry = { directory: init.cwd, file, arguments: [compiler, ...flags, file] }
-          await Promise.all([writeFile(file, ''), writeFile(join(folder, DATABASE_NAME), JSON.stringify([entry]))])
-          const rest = compiler === undefined ? ['--', ...flags] : [`-p=${folder}`]
-          return processes.ask([driver, TIDY_PROBE_CONFIG, file, ...rest], init)
-        })
-      },
-    }
-  }
-
-  /** How the reports of several sources are merged for a call with these options. Undefined if they cannot be. */
-  async merging({ id, driver }: Program, options: readonly string[]): ReturnType<typeof probeMerging> {
-    const ofOutput = options.filter((option) => /^--(?:quiet|use-color)/.test(option))
-    return this.#merging.get([id, ...ofOutput].join(' '), () => probeMerging(this.#components, driver, ofOutput))
+/** Answers queries for a compiler's search path by checking an empty source. It refuses all others. */
+function asCompiler(
+  { processes, scratchFolder }: TidyQueriesComponents,
+  { driver }: Program,
+  compiler: string | undefined,
+): ToolchainProcesses {
+  return {
+    async ask([, ...args], init) {
+      if (!args.includes('-v')) return undefined
+      const flags = args.filter((arg) => !['-E', '-o', '/dev/null'].includes(arg))
+      return inScratchFolder(scratchFolder, async (folder) => {
+        const file = join(folder, 'empty.c')
+        const entry = { directory: init.cwd, file, arguments: [compiler, ...flags, file] }
+        await Promise.all([writeFile(file, ''), writeFile(join(folder, DATABASE_NAME), JSON.stringify([entry]))])
+        const rest = compiler === undefined ? ['--', ...flags] : [`-p=${folder}`]
+        return processes.ask([driver, TIDY_PROBE_CONFIG, file, ...rest], init)
+      })
+    },
   }
 }
 
-interface MergeProbeComponents {
-  readonly processes: ToolchainProcesses
-  readonly temporaryFolder: string
+/** How the reports of several sources are merged for a call with these options. Undefined if they cannot be. */
+export async function mergingOf(
+  components: TidyQueriesComponents,
+  { id, driver }: Program,
+  options: readonly string[],
+): ReturnType<typeof probeMerging> {
+  const ofOutput = options.filter((option) => /^--(?:quiet|use-color)/.test(option))
+  return ask(components.queries, 'merging', [id, ...ofOutput], () => probeMerging(components, driver, ofOutput))
+}
+
+function ask<T>(
+  queries: Queries,
+  kind: string,
+  inputs: readonly unknown[],
+  parse: (run: RunQuery) => Promise<T>,
+): T | Promise<T> {
+  return queries.ask({ kind: `clang-tidy ${kind}`, inputs, dependsOn: 'nothing', argv: [], parse })
 }
 
 const BODY = '(int x) {\n  if (x) return 1;\n  return 0;\n}\n'
@@ -151,11 +164,11 @@ const OPTIONS = [
  * form of its output. Resolves to the way in which it does, or to undefined.
  */
 function probeMerging(
-  { processes, temporaryFolder }: MergeProbeComponents,
+  { processes, scratchFolder }: TidyQueriesComponents,
   program: string,
   options: readonly string[],
 ): Promise<Pick<MergeInit, 'namesSources'> | undefined> {
-  return inScratchFolder(temporaryFolder, async (cwd) => {
+  return inScratchFolder(scratchFolder, async (cwd) => {
     for (const [name, contents] of Object.entries(FILES)) await writeFile(join(cwd, name), contents)
     const sources = ['b.c', 'a.c'].map((name) => join(cwd, name))
     const run = async (checked: readonly string[]) => {

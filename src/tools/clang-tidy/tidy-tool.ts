@@ -16,6 +16,7 @@ import { type CheckedFile, resolveFiles, type TidyComponents } from './resolve-s
 import { planSource, untouchedTidy } from './source-plan.ts'
 import { runArgs, type TidyCompile } from './tidy-action.ts'
 import { parseTidyCommand, type TidyCommand } from './tidy-command.ts'
+import { mergingOf } from './tidy-queries.ts'
 import { decodeReport, encodeReport, reportOf, type TidyReport } from './tidy-report.ts'
 
 /** A run takes seconds, so this many keep a mesh of a few machines busy. */
@@ -48,7 +49,7 @@ async function plan(components: TidyComponents, call: Call): Promise<Planned | U
     hello.stdoutIsTerminal && !sources[0]?.config.decidesColours && expectedColours(toolchain, env).colours
   const options = [...command.options, ...(isColoured ? ['--use-color'] : [])]
   const isSeveral = sources.length > 1
-  const merging = isSeveral && areIndependent(sources) && (await components.tidyQueries.merging(toolchain, options))
+  const merging = isSeveral && areIndependent(sources) && (await mergingOf(components, toolchain, options))
   if (isSeveral && !merging) return untouchedTidy(call, 'several-sources')
   const paths = command.sources.map((source) => inFolder(hello.cwd, source.replace(/^\.\//, '')))
   const inputs = new Map<number, ReadonlySet<string> | undefined>()

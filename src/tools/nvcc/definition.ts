@@ -12,7 +12,7 @@ export const NVCC: ToolDefinition = {
   guessedExtensions: ['cu'],
   toolchains: NVCC_TOOLCHAINS,
   client(host) {
-    const components = { ...ccComponents(host), nvccQueries: new NvccQueries(ccComponents(host)) }
+    const components = { ...ccComponents(host), nvccQueries: new NvccQueries(host) }
     const tool = nvccTool(components, new StepRedirection(components, host))
     return { toolFor: () => tool }
   },

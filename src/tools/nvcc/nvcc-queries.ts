@@ -1,27 +1,23 @@
-import type { Clock } from '../../base/clock.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { asBuffer } from '../../base/data/bytes.ts'
-import { sha256 } from '../../base/data/digest.ts'
-import { DRIVER_RUNS_MAX, PRINTED_MAX_BYTES, QUERY_RETRY_MS } from '../../base/limits/limits.ts'
+import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
 import { noting } from '../../inputs/dependencies.ts'
 import { disk } from '../../inputs/reads.ts'
+import type { Queries, RunQuery } from '../../toolchain/queries.ts'
 import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
 import type { AnyToolchain } from '../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../toolchain/toolchain-process.ts'
 import { filesOfRule } from '../cc/plans/reported-inputs.ts'
-import type { AnswerChecks, CheckedAnswer } from '../cc/toolchain/answer-checks.ts'
-import { QueryCache } from '../cc/toolchain/query-cache.ts'
 import { type DryRun, PLACEHOLDERS, parseDryRun } from './dry-run.ts'
 import { agreesWith, findDeviceQuery, type NativeArchitectures, parseDeviceQuery } from './native.ts'
 import type { NvccCommand } from './nvcc-command.ts'
 import { SEARCH_VARIABLES } from './variables.ts'
 
 export interface NvccQueriesComponents {
-  readonly answerChecks: AnswerChecks
-  readonly clock: Clock
+  readonly queries: Queries
   readonly processes: ToolchainProcesses
   readonly scratchFolder: string
 }
@@ -32,12 +28,10 @@ const LISTING_MAX_MS = 600_000
 /** Asks nvcc what a compile reads. */
 export class NvccQueries {
   readonly #components: NvccQueriesComponents
-  readonly #dryRuns: QueryCache<CheckedAnswer<DryRun | undefined>>
   readonly #deviceAnswers = new WeakMap<LauncherHello, Promise<string | undefined>>()
 
   constructor(components: NvccQueriesComponents) {
     this.#components = components
-    this.#dryRuns = new QueryCache(components.clock, DRIVER_RUNS_MAX)
   }
 
   /** Asks once for each call, because no file or variable shows that the GPUs have changed. */
@@ -77,15 +71,17 @@ export class NvccQueries {
     })
     const argv = [compiler, '--dryrun', ...options, ...modes, PLACEHOLDERS.source, '-o', PLACEHOLDERS.output]
     const isFolder = hostCompiler !== undefined && disk.typeOf(inFolder(cwd, hostCompiler)) === 'folder'
-    const key = sha256(JSON.stringify([id, disk.realPath(compiler), argv, cwd, env, optionsFiles, isFolder, native]))
+    const inputs = [id, disk.realPath(compiler), cwd, env, optionsFiles, isFolder, native]
     // Up to CUDA 12.8, a dry run with threads fails. This overrides those from variables and options files.
     const appended = `${call.env.get('NVCC_APPEND_FLAGS') ?? ''} --threads=1`
     const serial = hasThreads ? [['NVCC_APPEND_FLAGS', appended] as const] : []
-    const query = async (observed: ToolchainProcesses) => {
+    const parse = async (run: RunQuery) => {
       // Any variable may tell the driver which GPUs to show. Unobserved, the dry run is repeated in each build.
       const answer = await (native
         ? this.#ask(argv, cwd, [...call.env, ...serial])
-        : this.#ask(argv, cwd, [...env, ...serial], { processes: observed }))
+        : inScratchFolder(this.#components.scratchFolder, (TMPDIR) =>
+            run({ env: { ...Object.fromEntries([...env, ...serial]), TMPDIR } }),
+          ))
       if (native && (await this.#devicesOfNode(call, native.query)) !== native.answer) return undefined
       // nvcc has read the options files later than the plan.
       const isCurrent = optionsFiles.every(({ path, text }) => disk.read(inFolder(cwd, path))?.toString() === text)
@@ -94,14 +90,10 @@ export class NvccQueries {
       return dryRun && native && !agreesWith(native, dryRun.images, answer.stderr) ? undefined : dryRun
     }
     // nvcc asks the host compiler what it is, so its steps change when that is replaced.
-    const { answerChecks, processes } = this.#components
-    const use = { env: call.env, after: call.began.now }
-    const found = this.#dryRuns.get(
-      key,
-      () => answerChecks.ask({ key, processes, ...use }, query),
-      ({ answer, check }, ageMs) => (answer !== undefined || ageMs < QUERY_RETRY_MS) && check.holds(use),
+    return this.#components.queries.ask(
+      { kind: 'nvcc', inputs, dependsOn: 'installation', argv, cwd, maxBytes: PRINTED_MAX_BYTES, parse },
+      { env: call.env, after: call.began.now },
     )
-    return found instanceof Promise ? found.then(({ answer }) => answer) : found.answer
   }
 
   /** The files that nvcc lists for the host and all architectures. Empty if it fails. */
@@ -113,22 +105,19 @@ export class NvccQueries {
       '-M',
       source,
     ]
-    const answer = await this.#ask(argv, hello.cwd, [...env], { withinMs: LISTING_MAX_MS })
+    const answer = await this.#ask(argv, hello.cwd, [...env], LISTING_MAX_MS)
     return answer?.exitCode === 0 ? filesOfRule(Buffer.from(answer.stdout)) : []
   }
 
-  #ask(
-    argv: readonly string[],
-    cwd: string,
-    variables: readonly (readonly [string, string])[],
-    {
-      processes = this.#components.processes,
-      withinMs,
-    }: { readonly processes?: ToolchainProcesses; readonly withinMs?: number } = {},
-  ) {
+  #ask(argv: readonly string[], cwd: string, variables: readonly (readonly [string, string])[], withinMs?: number) {
     return inScratchFolder(this.#components.scratchFolder, (folder) => {
       const env = { ...Object.fromEntries(variables), TMPDIR: folder }
-      return processes.ask(argv, { cwd, env, maxBytes: PRINTED_MAX_BYTES, ...(withinMs && { withinMs }) })
+      return this.#components.processes.ask(argv, {
+        cwd,
+        env,
+        maxBytes: PRINTED_MAX_BYTES,
+        ...(withinMs && { withinMs }),
+      })
     })
   }
 }

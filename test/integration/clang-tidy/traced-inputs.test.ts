@@ -11,13 +11,13 @@ import { momentOf } from '../../../src/cache/cacheable.ts'
 import { callOf } from '../../../src/execution/calls/call.ts'
 import { PathTable } from '../../../src/inputs/path-table.ts'
 import { disk } from '../../../src/inputs/reads.ts'
+import { Queries } from '../../../src/toolchain/queries.ts'
 import { toolchainProcesses as processes } from '../../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/toolchain/toolchain-registry.ts'
 import { TreePacker } from '../../../src/tools/cc/plans/tree-packer.ts'
 import { createTreeBuilder } from '../../../src/tools/cc/trees/tree-builder.ts'
 import type { TidyComponents } from '../../../src/tools/clang-tidy/resolve-source.ts'
 import { planSource } from '../../../src/tools/clang-tidy/source-plan.ts'
-import { TidyQueries } from '../../../src/tools/clang-tidy/tidy-queries.ts'
 import { kindOf } from '../../../src/tools/registry.ts'
 import { isHarmless } from '../oracle/harmless-files.ts'
 import { tracedFiles, withoutLinks } from '../oracle/traced-files.ts'
@@ -35,7 +35,9 @@ const components = {
   files: disk,
   toolchains,
   peers: () => [{ id: 'container', announcement: {} }],
-  tidyQueries: new TidyQueries({ clock, table, processes, temporaryFolder: root }),
+  processes,
+  queries: new Queries({ clock }),
+  scratchFolder: root,
   treePacker: new TreePacker({
     clock,
     trees: createTreeBuilder({ clock, table, processes, mayBeShown: () => true }),

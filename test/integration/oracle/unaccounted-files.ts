@@ -6,6 +6,7 @@ import { systemSyncFiles } from '../../../src/base/files/system-sync-files.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { PathTable } from '../../../src/inputs/path-table.ts'
 import { disk } from '../../../src/inputs/reads.ts'
+import { Queries } from '../../../src/toolchain/queries.ts'
 import { findInPath } from '../../../src/toolchain/toolchain-driver.ts'
 import { toolchainProcesses } from '../../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../../src/toolchain/toolchain-registry.ts'
@@ -21,7 +22,12 @@ import { type TracedCall, type TracedFile, tracedFiles, withoutLinks } from './t
 
 /** Holds what compilers really touch against what a node knows of their calls. */
 export class InputAudit {
-  readonly #components = { clock: systemClock, processes: toolchainProcesses, files: disk }
+  readonly #components = {
+    clock: systemClock,
+    processes: toolchainProcesses,
+    files: disk,
+    queries: new Queries({ clock: systemClock }),
+  }
   readonly #drivers = new Drivers(this.#components)
   readonly #nativeTuning = new NativeTuning({ ...this.#components, drivers: this.#drivers })
   readonly #implicitOptions = new ImplicitOptions({ ...this.#components, drivers: this.#drivers })

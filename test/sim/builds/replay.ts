@@ -9,6 +9,7 @@ import { MachineLoad } from '../../../src/node/machine/machine-load.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
 import { Dispatcher } from '../../../src/scheduler/placing/dispatcher.ts'
 import { RelativeSpeeds, speedRatio } from '../../../src/scheduler/placing/relative-speeds.ts'
+import { Queries } from '../../../src/toolchain/queries.ts'
 import { GroupVerdicts } from '../../../src/tools/cc/grouped/group-verdicts.ts'
 import { type GroupRequest, PreprocessorGroups } from '../../../src/tools/cc/grouped/preprocessor-groups.ts'
 import { CompatibleLedger } from '../../../src/tools/cc/plans/compatible-ledger.ts'
@@ -143,7 +144,13 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
     file: { read: () => undefined, write: async () => undefined },
     probe: () => cpu.run(PROBE_MS).then(() => (init.lacksGroups ? 'it is too old' : undefined)),
   })
-  const groups = new PreprocessorGroups({ ...components, random, lightSlots, runInNode })
+  const groups = new PreprocessorGroups({
+    ...components,
+    queries: new Queries(components),
+    random,
+    lightSlots,
+    runInNode,
+  })
   const preprocess = ({ command, ...request }: GroupRequest, signal: AbortSignal) =>
     groups.preprocess(
       { ...request, command: { ...command, argv: command.argv.filter((arg) => !arg.startsWith(NAMING)) } },

@@ -22,11 +22,10 @@ import type { WorkerRefusal } from '../../../src/protocols/compile.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
 import { JobCosts, JobMemory } from '../../../src/scheduler/placing/job-costs.ts'
 import { RelativeSpeeds } from '../../../src/scheduler/placing/relative-speeds.ts'
+import { Queries } from '../../../src/toolchain/queries.ts'
 import { type CcClientComponents, ccTools } from '../../../src/tools/cc/client.ts'
 import { CC } from '../../../src/tools/cc/definition.ts'
-import { DiagnosticsProbe } from '../../../src/tools/cc/diagnostics/diagnostics-probe.ts'
 import { PrecompiledHeaders } from '../../../src/tools/cc/keys/precompiled-headers.ts'
-import { LtoCompilers } from '../../../src/tools/cc/lto/lto-compilers.ts'
 import { ScannerChecks } from '../../../src/tools/cc/plans/scanner-checks.ts'
 import type { PackedTree } from '../../../src/tools/cc/plans/tree-packer.ts'
 import { reasonText } from '../../../src/tools/reasons.ts'
@@ -149,9 +148,8 @@ export function agentBench({
       runsOtherPrograms: () => false,
       pathStatesOf: () => ['f 1 2 /usr/bin/gcc'],
     },
-    ltoCompilers: new LtoCompilers({ clock, table, processes: { ask: async () => undefined } }),
+    queries: new Queries({ clock, processes: { ask: async () => undefined } }),
     linkedCompiles: { addedFlags: async () => ({ flags: [] }) },
-    universalCommands: { confirm: async () => undefined },
     driverDecisions: { of: async () => ({ digest: GCC.id, dependsOnGcc: false }) },
     nativeTuning: { concrete: ({ args }) => args, asTyped: async () => undefined },
     implicitOptions: { plain: async ({ args }) => args, withInputs: async (_call, invocation) => invocation },
@@ -202,7 +200,6 @@ export function agentBench({
     innerCalls: new InnerCalls({ random: systemRandom, privacy: { ofJob: (job) => components.privacy.ofJob(job) } }),
     pendingOutputs: new PendingOutputs({ files: treeFiles }),
     cache,
-    diagnosticsProbe: new DiagnosticsProbe({ clock }),
     honoursFormat: () => true,
     peers: () =>
       peers.map((id) => ({

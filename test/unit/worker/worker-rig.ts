@@ -12,6 +12,7 @@ import type { RemoteRequest, TreeShipment } from '../../../src/execution/remote/
 import { PathTable } from '../../../src/inputs/path-table.ts'
 import type { MeshSession, PeerId } from '../../../src/protocols/mesh.ts'
 import { RecentClients } from '../../../src/scheduler/peers/recent-clients.ts'
+import { Queries } from '../../../src/toolchain/queries.ts'
 import type { Toolchain, ToolchainId } from '../../../src/toolchain/toolchain.ts'
 import { ccRules } from '../../../src/tools/cc/worker/compile-rules.ts'
 import { TIDY_RULES } from '../../../src/tools/clang-tidy/tidy-requests.ts'
@@ -129,7 +130,7 @@ export function workerBench({
   const lentSlots = new LentSlots({ slots: new Slots(slots), own }, { cores: slots })
   const inputs = new ByteBudget(INPUTS_HELD_MAX_BYTES)
   const rules = {
-    cc: ccRules({ clock, ltoCompilers: { digestOf: async () => LTO1 } }),
+    cc: ccRules({ queries: new Queries({ clock }), ltoCompilers: { digestOf: async () => LTO1 } }),
     'clang-tidy': TIDY_RULES,
     rustc: RUSTC_RULES,
     nvcc: nvccRules(() => []),

@@ -69,6 +69,8 @@ export interface CompileInvocation {
   readonly specs?: { readonly paths: readonly string[]; readonly state: string }
   /** Set if variables that a worker would not get change the search path. No worker can then use the input tree. */
   readonly environment?: EnvironmentEffect
+  /** Without tracing, the digest of the driver's commands for its options, as this build has confirmed them. */
+  readonly confirmedBy?: string | undefined
   /** What the driver makes of `-march=native`, if that option has to stay. The compile is then cached, but runs locally. */
   readonly processor?: string
   /** The extra inputs that are precompiled headers named on clang's command line. */

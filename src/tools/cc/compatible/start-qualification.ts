@@ -4,13 +4,14 @@ import { stateFile } from '../../../base/state/state-files.ts'
 import { environmentOf } from '../../../execution/calls/call.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
+import { Queries } from '../../../toolchain/queries.ts'
 import { findBehindWrappers, findInPath } from '../../../toolchain/toolchain-driver.ts'
 import { toolchainProcessesUntil } from '../../../toolchain/toolchain-process.ts'
 import type { ToolchainRegistry } from '../../../toolchain/toolchain-registry.ts'
 import type { ClientHost } from '../../host.ts'
 import { Drivers } from '../toolchain/drivers.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
-import { DriverQueries } from './driver-queries.ts'
+import { driverQueries } from './driver-queries.ts'
 import { EarlyProbes } from './early-probes.ts'
 import { type ProbeListing, probeStatus } from './probe-listing.ts'
 import { Qualifications } from './qualifications.ts'
@@ -27,7 +28,7 @@ export function startQualification(host: ClientHost): Qualifications {
     ...host,
     files: disk,
     processes,
-    driverQueries: new DriverQueries(new Drivers({ clock, processes })),
+    driverQueries: driverQueries(new Drivers({ clock, queries: new Queries({ clock, processes }) })),
     scratchParent: host.scratchFolder,
   })
   const file = stateFile(log, stateDirectory, 'compatible.cbor')

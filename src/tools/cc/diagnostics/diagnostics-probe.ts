@@ -1,10 +1,8 @@
-import type { Clock } from '../../../base/clock.ts'
 import { statStamp } from '../../../base/files/file-stamp.ts'
-import { DIAGNOSTICS_PROBE_FRESH_MS, DIAGNOSTICS_PROBES_MAX } from '../../../base/limits/limits.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import { disk } from '../../../inputs/reads.ts'
+import type { Queries, QueryKey } from '../../../toolchain/queries.ts'
 import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
-import { QueryCache } from '../toolchain/query-cache.ts'
 import { FIRST_WITH_LINKS, manualIn } from './gcc-links.ts'
 import { isEnglishLocale, localeByName, type MessageLocale } from './message-locale.ts'
 import { COLOURS_QUERY, expectedColours, TERMINAL_VARIABLES, usesColours } from './terminal-colours.ts'
@@ -22,54 +20,49 @@ export interface ProbedFormat {
  */
 export type Ask = (args: readonly string[], env: readonly string[]) => Promise<string | undefined>
 
-/**
- * Caches the parts of the diagnostics format that depend on what is installed: gcc's language in a locale, and clang's
- * colours on a terminal. A compiler is probed only when there are diagnostics to show, and results expire.
- */
-export class DiagnosticsProbe {
-  readonly #heard: QueryCache<(ProbedFormat & { readonly installed: string }) | undefined>
-  readonly #colours: QueryCache<boolean | undefined>
+// Probes the parts of the diagnostics format that depend on what is installed: gcc's language in a locale, and clang's
+// colours on a terminal. A compiler is probed only when there are diagnostics to show, and results expire.
 
-  constructor({ clock }: { readonly clock: Pick<Clock, 'now'> }) {
-    this.#heard = new QueryCache(clock, DIAGNOSTICS_PROBES_MAX)
-    this.#colours = new QueryCache(clock, DIAGNOSTICS_PROBES_MAX)
-  }
-
-  /** The last probed message locale, or else the one that the locale's name implies. Starts no process. */
-  messageLocale(toolchain: Toolchain, env: ReadonlyMap<string, string>): MessageLocale {
-    const { messageLocale, sure } = localeByName(env, toolchain)
-    return sure ? messageLocale : (this.#heard.last(localeKey(toolchain, env))?.messageLocale ?? messageLocale)
-  }
-
-  /** Probes gcc's diagnostics format in this locale, unless a recent result is cached. */
-  async hear(toolchain: Toolchain, env: ReadonlyMap<string, string>, ask: Ask): Promise<ProbedFormat | undefined> {
-    const installed = localeByName(env, toolchain).sure ? '' : installedLocales(env)
-    const probe = () => listen(toolchain, env, ask).then((probed) => probed && { ...probed, installed })
-    const isValid = (known: { readonly installed: string } | undefined, ageMs: number) =>
-      known?.installed === installed && isFresh(known, ageMs)
-    return this.#heard.get(localeKey(toolchain, env), probe, isValid)
-  }
-
-  /** Whether clang uses colours at a terminal: its last answer, else what the terminal's name suggests. Starts no process. */
-  colours(toolchain: Toolchain, env: ReadonlyMap<string, string>): boolean {
-    return this.#colours.last(terminalKey(toolchain, env)) ?? expectedColours(toolchain, env).colours
-  }
-
-  /**
-   * Like `colours`, but probes if unsure. `ask` runs the compiler with the terminal as stderr and returns its stdout.
-   */
-  async askColours(toolchain: Toolchain, env: ReadonlyMap<string, string>, ask: Ask): Promise<boolean | undefined> {
-    const expected = expectedColours(toolchain, env)
-    if (expected.sure) return expected.colours
-    noting()?.addObstacle('the installed terminal descriptions may change')
-    const probe = async () => usesColours((await ask(COLOURS_QUERY.args, COLOURS_QUERY.env)) ?? '')
-    return this.#colours.get(terminalKey(toolchain, env), probe, isFresh)
-  }
+/** The last probed message locale, or else the one that the locale's name implies. Starts no process. */
+export function knownLocale(queries: Queries, toolchain: Toolchain, env: ReadonlyMap<string, string>): MessageLocale {
+  const { messageLocale, sure } = localeByName(env, toolchain)
+  const last = sure ? undefined : queries.last<ProbedFormat>(localeQuery(toolchain, env))
+  return last?.messageLocale ?? messageLocale
 }
 
-/** A probe fails if its launcher exits, so the next caller probes again. */
-function isFresh(answer: unknown, ageMs: number): boolean {
-  return answer !== undefined && ageMs < DIAGNOSTICS_PROBE_FRESH_MS
+/** Probes gcc's diagnostics format in this locale, unless a recent result is cached. */
+export async function probeLocale(
+  queries: Queries,
+  toolchain: Toolchain,
+  env: ReadonlyMap<string, string>,
+  ask: Ask,
+): Promise<ProbedFormat | undefined> {
+  const installed = localeByName(env, toolchain).sure ? '' : installedLocales(env)
+  return queries.ask<(ProbedFormat & { readonly installed: string }) | undefined>({
+    ...localeQuery(toolchain, env),
+    parse: () => listen(toolchain, env, ask).then((probed) => probed && { ...probed, installed }),
+    // A probe fails if its launcher exits, so the next caller probes again.
+    holds: (known) => known?.installed === installed,
+  })
+}
+
+/** Whether clang uses colours at a terminal: its last answer, else what the terminal's name suggests. Starts no process. */
+export function knownColours(queries: Queries, toolchain: Toolchain, env: ReadonlyMap<string, string>): boolean {
+  return queries.last<boolean>(coloursQuery(toolchain, env)) ?? expectedColours(toolchain, env).colours
+}
+
+/** Like `knownColours`, but probes if unsure. `ask` runs the compiler with the terminal as stderr and returns its stdout. */
+export async function probeColours(
+  queries: Queries,
+  toolchain: Toolchain,
+  env: ReadonlyMap<string, string>,
+  ask: Ask,
+): Promise<boolean | undefined> {
+  const expected = expectedColours(toolchain, env)
+  if (expected.sure) return expected.colours
+  noting()?.addObstacle('the installed terminal descriptions may change')
+  const parse = async () => usesColours((await ask(COLOURS_QUERY.args, COLOURS_QUERY.env)) ?? '')
+  return queries.ask({ ...coloursQuery(toolchain, env), parse, holds: (known) => known !== undefined })
 }
 
 async function listen(
@@ -99,12 +92,14 @@ function installedLocales(env: ReadonlyMap<string, string>): string {
   return JSON.stringify(stats.map((stat) => (typeof stat === 'object' ? [statStamp(stat), stat.period] : stat)))
 }
 
-function localeKey({ id }: Toolchain, env: ReadonlyMap<string, string>): string {
-  return [id, ...LOCALE_VARIABLES.map((name) => env.get(name) ?? '')].join('\n')
+function localeQuery({ id }: Toolchain, env: ReadonlyMap<string, string>): QueryKey {
+  const inputs = [id, ...LOCALE_VARIABLES.map((name) => env.get(name) ?? '')]
+  return { kind: 'locale', inputs, dependsOn: 'unobservable', argv: SPEAK }
 }
 
 const LOCALE_VARIABLES = ['LC_ALL', 'LC_CTYPE', 'LC_MESSAGES', 'LANG', 'LANGUAGE', 'LOCPATH', 'NLSPATH']
 
-function terminalKey({ id }: Toolchain, env: ReadonlyMap<string, string>): string {
-  return JSON.stringify([id, ...TERMINAL_VARIABLES.map((name) => env.get(name))])
+function coloursQuery({ id }: Toolchain, env: ReadonlyMap<string, string>): QueryKey {
+  const inputs = [id, ...TERMINAL_VARIABLES.map((name) => env.get(name))]
+  return { kind: 'colours', inputs, dependsOn: 'unobservable', argv: COLOURS_QUERY.args }
 }

@@ -1,11 +1,14 @@
 import { dirname } from 'node:path'
 import { messageOf } from '../../../base/errors.ts'
 import type { ToolComponents } from '../../../execution/planning/components.ts'
-import { QueryCache } from '../toolchain/query-cache.ts'
+import type { Queries } from '../../../toolchain/queries.ts'
 import { type GroupCommand, type GroupSource, groupCommand, type SharedCommand } from './group-command.ts'
 import { runGroup, type SourceResult, type SourceText } from './run-group.ts'
 
-export type PreprocessorGroupsComponents = Pick<ToolComponents, 'clock' | 'log' | 'random' | 'runInNode' | 'lightSlots'>
+export type PreprocessorGroupsComponents = Pick<
+  ToolComponents,
+  'clock' | 'log' | 'random' | 'runInNode' | 'lightSlots'
+> & { readonly queries: Queries }
 
 export interface GroupRequest extends GroupSource {
   readonly toolchain: string
@@ -39,19 +42,14 @@ const SOURCES_MAX = 16
 const SOURCES_PER_START = 3
 /** Of the texts of each command, the second is a sample, and then one in this many. */
 const SAMPLE_EVERY = 64
-const COMMANDS_MAX = 64
-/** The driver's answer depends on which directories exist. */
-const COMMAND_FRESH_MS = 60_000
 
 /** Preprocesses the sources that are requested at the same moment in as few processes as possible. */
 export class PreprocessorGroups {
   readonly #components: PreprocessorGroupsComponents
-  readonly #commands: QueryCache<KnownCommand>
   #gathered: Member[] = []
 
   constructor(components: PreprocessorGroupsComponents) {
     this.#components = components
-    this.#commands = new QueryCache(components.clock, COMMANDS_MAX)
   }
 
   /** Resolves to undefined if the source has to be preprocessed alone, or was cancelled. No earlier process serves it. */
@@ -121,15 +119,16 @@ export class PreprocessorGroups {
   }
 
   async #commandOf(member: Member, signal: AbortSignal): Promise<KnownCommand> {
-    const { random, runInNode } = this.#components
-    const ask = async () => {
+    const { queries, random, runInNode } = this.#components
+    const parse = async () => {
       // A rare first character makes the search for it fast.
       const query = { ...member.command, source: member.source, target: `\`${random.float()}` }
       const command = await groupCommand(runInNode, query, signal)
       signal.throwIfAborted()
       return { command, texts: 0 }
     }
-    return this.#commands.get(commandKey(member), ask, (_, ageMs) => ageMs < COMMAND_FRESH_MS)
+    const { argv } = member.command
+    return queries.ask({ kind: 'group', inputs: [commandKey(member)], dependsOn: 'unobservable', argv, parse })
   }
 }
 

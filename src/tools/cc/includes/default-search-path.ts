@@ -87,6 +87,11 @@ export function parseSearchPath(printed: string): DefaultSearchPath | undefined 
   }
 }
 
+/** The directories that the same output lists as dropped, because they are the same as another. */
+export function duplicatesIn(printed: string): readonly string[] {
+  return Array.from(printed.matchAll(/^ignoring duplicate directory "(.*)"$/gm), ([, path = '']) => path)
+}
+
 /** Extracts the settings that appear only on the `clang -cc1` command line. */
 function frontendFolders(printed: string): Pick<DefaultSearchPath, 'bracket' | 'resources' | 'inputs'> {
   const command = driverCommands(printed).find((args) => args[1] === '-cc1') ?? []

@@ -1,15 +1,12 @@
-import type { Clock } from '../../../base/clock.ts'
-import { PRECOMPILED_ANSWERS_MAX } from '../../../base/limits/limits.ts'
 import { absolutePath } from '../../../base/paths/file-name.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
-import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import type { Queries } from '../../../toolchain/queries.ts'
+import type { Answer } from '../../../toolchain/toolchain-process.ts'
 import type { Language } from '../calls/invocation.ts'
-import { QueryCache } from '../toolchain/query-cache.ts'
 
 export interface PrecompiledInputsComponents {
-  readonly clock: Pick<Clock, 'now'>
   readonly files: Pick<PathTable, 'lookup' | 'content'>
-  readonly processes: ToolchainProcesses
+  readonly queries: Queries
 }
 
 export interface PrecompiledQuery {
@@ -23,49 +20,48 @@ export interface PrecompiledQuery {
   readonly pass: number
 }
 
-/**
- * Finds the files that clang's precompiled headers were built from. clang checks them all when it uses such a header,
- * and fails if one is missing or has a different modification time or size.
- */
-export class PrecompiledInputs {
-  readonly #files: Pick<PathTable, 'lookup' | 'content'>
-  readonly #processes: ToolchainProcesses
-  /** An empty list means that clang did not report the inputs, and undefined that it did not answer. */
-  readonly #answers: QueryCache<InputPaths | undefined>
+// Finds the files that clang's precompiled headers were built from. clang checks them all when it uses such a header,
+// and fails if one is missing or has a different modification time or size.
 
-  constructor({ clock, files, processes }: PrecompiledInputsComponents) {
-    this.#answers = new QueryCache(clock, PRECOMPILED_ANSWERS_MAX)
-    this.#files = files
-    this.#processes = processes
-  }
-
-  /** Returns the inputs, or undefined if unknown. Running clang takes about 30 ms. */
-  async find(query: PrecompiledQuery): Promise<InputPaths | undefined> {
-    const answers = await Promise.all(query.names.map((name) => this.#inputsOf(name, query)))
-    return answers.every((paths): paths is InputPaths => Boolean(paths?.length)) ? answers.flat() : undefined
-  }
-
-  async #inputsOf(name: string, { compiler, language, cwd, pass }: PrecompiledQuery): Promise<InputPaths | undefined> {
-    const entry = this.#files.lookup(absolutePath(cwd, name), pass)
-    const content = this.#files.content(entry)
-    const ask = () => this.#ask(compiler, language, entry.path).catch(() => NO_INPUTS)
-    return content && this.#answers.get(`${compiler} ${entry.path} ${content.digest}`, ask)
-  }
-
-  async #ask(compiler: string, language: Language, path: string): Promise<InputPaths | undefined> {
-    const argv = [compiler, ...DEPENDENCY_ARGS, '-x', language, '-include-pch', path, EMPTY]
-    const answer = await this.#processes.ask(argv, { cwd: '/', env: {} })
-    if (answer === undefined) return undefined
-    // Ignore the exit code: clang fails if the options differ from the header's, but still lists the inputs.
-    const [, ...words] = [...answer.stdout.matchAll(WORD)].map(([word, quoted]) => quoted ?? word)
-    const paths = words.filter((word) => word !== '\\' && word !== EMPTY)
-    return paths.every((input) => input.startsWith('/')) ? paths : NO_INPUTS // The base of a relative path is unknown.
-  }
+/** Returns the inputs, or undefined if unknown. Running clang takes about 30 ms. */
+export async function precompiledInputs(
+  components: PrecompiledInputsComponents,
+  query: PrecompiledQuery,
+): Promise<InputPaths | undefined> {
+  const answers = await Promise.all(query.names.map((name) => inputsOf(components, name, query)))
+  return answers.every((paths): paths is InputPaths => Boolean(paths?.length)) ? answers.flat() : undefined
 }
 
+async function inputsOf(
+  { files, queries }: PrecompiledInputsComponents,
+  name: string,
+  { compiler, language, cwd, pass }: PrecompiledQuery,
+): Promise<InputPaths | undefined> {
+  const entry = files.lookup(absolutePath(cwd, name), pass)
+  const content = files.content(entry)
+  if (content === undefined) return undefined
+  return queries.ask({
+    kind: 'precompiled header',
+    inputs: [content.digest],
+    dependsOn: 'nothing',
+    argv: [compiler, ...DEPENDENCY_ARGS, '-x', language, '-include-pch', entry.path, EMPTY],
+    parse: (run) =>
+      run().then(
+        (answer) => answer && inputsIn(answer),
+        () => [],
+      ),
+  })
+}
+
+/** Empty if clang did not report them. */
 type InputPaths = readonly string[]
 
-const NO_INPUTS: InputPaths = []
+/** Ignores the exit code: clang fails if the options differ from the header's, but still lists the inputs. */
+function inputsIn({ stdout }: Answer): InputPaths {
+  const [, ...words] = [...stdout.matchAll(WORD)].map(([word, quoted]) => quoted ?? word)
+  const paths = words.filter((word) => word !== '\\' && word !== EMPTY)
+  return paths.every((input) => input.startsWith('/')) ? paths : [] // The base of a relative path is unknown.
+}
 
 /** Arguments that print the dependencies of an empty source that uses the header, in `-MV` format. */
 const DEPENDENCY_ARGS = '-cc1 -fsyntax-only -fno-validate-pch -dependency-file - -sys-header-deps -MT x -MV'.split(' ')

@@ -1,5 +1,6 @@
-import { absolutePath, folderOf } from '../../../base/paths/file-name.ts'
+import { absolutePath } from '../../../base/paths/file-name.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
+import { foldersAround } from '../../../toolchain/probed-paths.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'
 
 /**
@@ -10,6 +11,7 @@ import type { DefaultSearchPath } from './default-search-path.ts'
 export function watchInstallation(
   table: PathTable,
   defaults: DefaultSearchPath,
+  duplicates: readonly string[],
   { cwd, pass }: { readonly cwd: string; readonly pass: number },
 ): (pass: number) => boolean {
   const reported = [...defaults.system.map(({ path }) => path), ...defaults.absent]
@@ -25,7 +27,12 @@ export function watchInstallation(
   const lists = choiceFiles(defaults)
     .map((path) => table.lookup(absolutePath(cwd, path), pass))
     .map((entry) => ({ entry, version: entry.version }))
+  // The frontend drops these, so the driver's commands do not show when one stops being a link to another.
+  const identities = (at: number) =>
+    duplicates.map((path) => table.folderIdentity(absolutePath(cwd, path), at)).join('\0')
+  const dropped = identities(pass)
   return (later) =>
+    identities(later) === dropped &&
     folders.every(({ folder, changes }) => table.changesOf(folder, later) === changes) &&
     lists.every(({ entry, version }) => table.lookup(entry.path, later) === entry && entry.version === version)
 }
@@ -36,16 +43,4 @@ const TOOLCHAIN_DIRECTORY = /\/(?:usr|include|c\+\+|clang-runtimes|gcc(?:-cross)
 /** Returns the files whose content decides which directories a driver uses. */
 function choiceFiles({ inputs = [] }: DefaultSearchPath): readonly string[] {
   return inputs.filter((path) => path.endsWith('/multilib.yaml'))
-}
-
-/** Returns the paths and all their ancestor directories. */
-export function foldersAround(paths: readonly string[]): ReadonlySet<string> {
-  const around = new Set<string>()
-  for (let path of paths) {
-    while (path !== '' && !around.has(path)) {
-      around.add(path)
-      path = path.includes('/') ? folderOf(path) : ''
-    }
-  }
-  return around
 }

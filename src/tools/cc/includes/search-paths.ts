@@ -1,13 +1,13 @@
 import { isAbsolute } from 'node:path'
-import type { Clock } from '../../../base/clock.ts'
 import { AgingMap } from '../../../base/collections/aging-map.ts'
 import { sha256 } from '../../../base/data/digest.ts'
-import { QUERY_RETRY_MS, SEARCH_ANSWERS_MAX, SEARCH_PATHS_MAX } from '../../../base/limits/limits.ts'
+import { SEARCH_ANSWERS_MAX } from '../../../base/limits/limits.ts'
 import { absolutePath } from '../../../base/paths/file-name.ts'
 import { isAmongDrives } from '../../../base/paths/windows-path.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { Variables } from '../../../inputs/variables.ts'
+import type { CheckedAnswer, Queries, RunQuery } from '../../../toolchain/queries.ts'
 import type { CompilerFamily, ToolchainId } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { comparedVariables } from '../calls/environment.ts'
@@ -16,12 +16,10 @@ import { argsOf } from '../calls/shared-options.ts'
 import { LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sdkSettings } from '../preprocessed/sdk.ts'
-import { AnswerChecks } from '../toolchain/answer-checks.ts'
-import { namesRelativePath } from '../toolchain/drivers.ts'
-import { QueryCache } from '../toolchain/query-cache.ts'
 import { buildSearchPath } from './build-search-path.ts'
 import {
   type DefaultSearchPath,
+  duplicatesIn,
   environmentFolders,
   parseSearchPath,
   queryEnvironment,
@@ -37,9 +35,7 @@ import { targetDecision } from './target-decision.ts'
 export interface SearchPathsComponents {
   readonly files: PathTable
   readonly processes: ToolchainProcesses
-  readonly clock: Clock
-  /** By default, drivers are not observed. */
-  readonly answerChecks?: AnswerChecks | undefined
+  readonly queries: Queries
 }
 
 /** The compile whose search path is wanted. */
@@ -57,6 +53,7 @@ export interface SearchPathQuery {
   readonly cwd: string
   readonly env: ReadonlyMap<string, string>
   readonly pass: number
+  readonly confirmedBy?: string | undefined
 }
 
 /** A search path and the other include options of the command line. */
@@ -76,30 +73,21 @@ export interface SearchPathAnswer {
 interface CachedResult {
   readonly answer: SearchPathAnswer
   readonly folders: ReadonlyMap<string, string | undefined>
-  readonly isCurrent: Reported['isCurrent']
-}
-
-/** A default search path as a compiler reported it. */
-interface Reported {
-  /** Undefined if the query failed, or its answer cannot be used. */
-  readonly defaults: DefaultSearchPath | undefined
-  /** Whether the driver would still give the same answer. */
-  readonly isCurrent: (query: SearchPathQuery) => boolean
+  readonly reported: CheckedAnswer<DefaultSearchPath | undefined>
 }
 
 /** Computes the include search path of a compile. Queries each compiler once per language and target. */
 export class SearchPaths {
   readonly #files: SearchPathsComponents['files']
   readonly #processes: ToolchainProcesses
-  readonly #reported: QueryCache<Reported>
-  readonly #answerChecks: AnswerChecks
+  readonly #queries: Queries
   readonly #results = new AgingMap<string, CachedResult>(SEARCH_ANSWERS_MAX / 2)
+  readonly #watchers = new WeakMap<DefaultSearchPath, (pass: number) => boolean>()
 
-  constructor({ files, processes, clock, answerChecks }: SearchPathsComponents) {
-    this.#answerChecks = answerChecks ?? new AnswerChecks({ clock })
+  constructor({ files, processes, queries }: SearchPathsComponents) {
     this.#files = files
     this.#processes = processes
-    this.#reported = new QueryCache(clock, SEARCH_PATHS_MAX)
+    this.#queries = queries
   }
 
   /**
@@ -110,11 +98,12 @@ export class SearchPaths {
     const key = queryKey(query)
     const result = this.#results.get(key)
     const { pass } = query
-    if (result?.isCurrent(query) && this.#areSame(result.folders, pass)) return result.answer
+    const isCurrent = result && this.#isInstalled(result.reported, pass) && result.reported.check.holds(query)
+    if (isCurrent && this.#areSame(result.folders, pass)) return result.answer
     const options = includeOptions(query.options)
     if (options.unsupported !== undefined) return undefined
     const reported = this.#ask(query, options)
-    const build = (found: Reported) => this.#build(key, query, options, found)
+    const build = (found: CachedResult['reported']) => this.#build(key, query, options, found)
     return reported instanceof Promise ? reported.then(build) : build(reported)
   }
 
@@ -122,8 +111,9 @@ export class SearchPaths {
     key: string,
     query: SearchPathQuery,
     options: IncludeOptions,
-    { defaults, isCurrent }: Reported,
+    reported: CachedResult['reported'],
   ): SearchPathAnswer | undefined {
+    const defaults = reported.answer
     if (defaults === undefined) return undefined
     const { family, cwd, env, language, pass } = query
     const { bracket, system } = environmentFolders(env, language)
@@ -142,39 +132,33 @@ export class SearchPaths {
     const { decision } = defaults
     const looked = [...folders.keys(), ...(decision?.gcc?.watched ?? [])]
     const answer = { key, searchPath, options, looked, implicitInputs, decision }
-    this.#results.set(key, { answer, folders, isCurrent })
+    this.#results.set(key, { answer, folders, reported })
     return answer
   }
 
   /** Returns the default search path: a cached one, or the compiler's answer. */
-  #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions): Reported | Promise<Reported> {
-    const { toolchain, driver, language, cwd, env, pass } = query
+  #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions) {
+    const { toolchain, driver, state, language, cwd, env, pass, processes = this.#processes } = query
     const drive = isAmongDrives(cwd) ? cwd.slice(0, '/C:'.length) : ''
-    const where = namesRelativePath(targetArgs) || isRelative(driver) ? cwd : drive
-    const key = JSON.stringify([
-      toolchain,
-      driver,
-      language,
-      targetArgs,
-      queryVariables(query),
-      where,
-      Boolean(env.get('CPATH')),
-      ...(query.state === undefined ? [] : [query.state]),
-    ])
-    const ask = async (): Promise<Reported> => {
-      const { processes = this.#processes } = query
-      const { answer: defaults, check } = await this.#answerChecks.ask({ key, processes, env, pass }, (observed) =>
-        this.#answer(observed, query, targetArgs).catch(() => undefined),
-      )
-      if (check.isObserved) return { defaults, isCurrent: check.holds }
-      if (defaults === undefined) return { defaults, isCurrent: () => true }
-      const isUnchanged = watchInstallation(this.#files, defaults, query)
-      return { defaults, isCurrent: (use) => isUnchanged(use.pass) && check.holds(use) }
-    }
-    // A failure may be transient, so it expires even if nothing has changed.
-    const isValid = ({ defaults, isCurrent }: Reported, ageMs: number): boolean =>
-      isCurrent(query) && (defaults ? this.#hasFolders(defaults, pass) : ageMs < QUERY_RETRY_MS)
-    return this.#reported.get(key, ask, isValid)
+    return this.#queries.askWithCheck(
+      {
+        kind: 'search path',
+        inputs: [toolchain, state, drive, queryVariables(query), Boolean(env.get('CPATH'))],
+        dependsOn: 'installation',
+        argv: [driver, ...searchPathArgs(language, targetArgs)],
+        cwd,
+        processes,
+        parse: (run) => this.#answer(run, query, targetArgs).catch(() => undefined),
+        holds: (answer, check) =>
+          !answer || (this.#isInstalled({ answer, check }, pass) && this.#hasFolders(answer, pass)),
+      },
+      query,
+    )
+  }
+
+  /** Without tracing, the usual changes are noticed even within a build. */
+  #isInstalled({ answer, check }: CachedResult['reported'], pass: number): boolean {
+    return check.isObserved || (answer !== undefined && this.#watchers.get(answer)?.(pass) === true)
   }
 
   #areSame(folders: ReadonlyMap<string, string | undefined>, pass: number): boolean {
@@ -191,14 +175,14 @@ export class SearchPaths {
   }
 
   async #answer(
-    processes: ToolchainProcesses,
+    run: RunQuery,
     query: SearchPathQuery,
     targetArgs: readonly string[],
   ): Promise<DefaultSearchPath | undefined> {
     const { driver, family, language, cwd, env, pass } = query
-    const where = { cwd, env: Object.fromEntries(queryEnvironment(env, family)) }
+    const variables = Object.fromEntries(queryEnvironment(env, family))
     const ask = async (args: readonly string[]) => {
-      const answer = await processes.ask([driver, ...searchPathArgs(language, args)], where)
+      const answer = await run({ argv: [driver, ...searchPathArgs(language, args)], env: variables })
       return answer?.exitCode === 0 ? answer.stderr : undefined
     }
     const printed = (await ask(targetArgs)) ?? ''
@@ -207,9 +191,13 @@ export class SearchPaths {
     const parsed = parseSearchPath(printed)
     const mayBeRelative = isRelative(driver) || targetArgs.some((arg) => arg.startsWith('-iprefix'))
     const defaults = parsed && (isAmongDrives(cwd) || mayBeRelative) ? this.#absolute(parsed, cwd, pass) : parsed
-    const generatesCode = query.processes === undefined
-    if (defaults === undefined || !generatesCode || !FAMILIES[family].driver.inspectsMachine) return defaults
-    return { ...defaults, decision: await targetDecision({ disk: this.#files, ask }, { printed, targetArgs, cwd }) }
+    if (defaults === undefined) return undefined
+    const decides = query.processes === undefined && FAMILIES[family].driver.inspectsMachine
+    const answer = decides
+      ? { ...defaults, decision: await targetDecision({ disk: this.#files, ask }, { printed, targetArgs, cwd }) }
+      : defaults
+    this.#watchers.set(answer, watchInstallation(this.#files, answer, duplicatesIn(printed), query))
+    return answer
   }
 
   /**

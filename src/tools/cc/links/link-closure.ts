@@ -1,7 +1,6 @@
 import { AgingMap } from '../../../base/collections/aging-map.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import type { Sha256Hex } from '../../../base/data/digest.ts'
-import { LINKER_ANSWERS_MAX } from '../../../base/limits/limits.ts'
 import { absolutePath, folderOf } from '../../../base/paths/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
@@ -12,7 +11,7 @@ import { joinedPath } from '../includes/header-name.ts'
 import { hasHiddenInputs } from './hidden-inputs.ts'
 import { type LinkPart, readLinkPart, UNKNOWN_PART } from './link-part.ts'
 import { type LinkLimits, LinkWalk } from './link-walk.ts'
-import { type LinkerAnswer, LinkerAnswers, type LinkerAnswersComponents } from './linker-answers.ts'
+import { type LinkerAnswer, type LinkerAnswersComponents, linkerAnswer } from './linker-answers.ts'
 import { type LinkerQuery, type LinkQuery, linkerQueryOf } from './linker-query.ts'
 
 /** The files that a link reads, apart from the object compiled from its source. */
@@ -58,7 +57,8 @@ export const LINK_LIMITS: LinkLimits = { filesMax: 16_384, fileMaxBytes: 256 * M
 /** Classified inputs, about 100 bytes each: those of the largest link, twice. */
 const PARTS_MAX = 2 * LINK_LIMITS.filesMax
 const LINK_PART = { of: readLinkPart, keptMax: PARTS_MAX }
-const LINKER_KIND = { of: linkerKind, keptMax: LINKER_ANSWERS_MAX }
+/** A machine has a few linkers, each under several names. */
+const LINKER_KIND = { of: linkerKind, keptMax: 256 }
 
 /**
  * The include scanner's counterpart for links: finds a link's inputs without linking. They are the linker, `collect2`,
@@ -73,19 +73,19 @@ const LINKER_KIND = { of: linkerKind, keptMax: LINKER_ANSWERS_MAX }
  */
 export class LinkClosures {
   readonly #files: PathTable
-  readonly #answers: LinkerAnswers
+  readonly #components: LinkerAnswersComponents
   readonly #hidesInputs = new AgingMap<Sha256Hex, boolean>(PARTS_MAX / 2)
 
   constructor(components: LinkerAnswersComponents) {
     this.#files = components.files
-    this.#answers = new LinkerAnswers(components)
+    this.#components = components
   }
 
   /** Returns undefined if a file is missing or the linker may read unknown files. Synchronous when cached. */
   find(query: LinkQuery): FoundLink | undefined | Promise<FoundLink | undefined> {
     const linkerQuery = linkerQueryOf(query)
     if (linkerQuery === undefined) return undefined
-    const answer = this.#answers.find(query, linkerQuery)
+    const answer = linkerAnswer(this.#components, query, linkerQuery)
     if (answer instanceof Promise)
       return answer.then((resolved) => resolved && this.#walk(query, linkerQuery, resolved))
     return answer && this.#walk(query, linkerQuery, answer)

@@ -7,9 +7,9 @@ import { noting } from '../../../inputs/dependencies.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { isArchive, readArchive } from '../../../toolchain/formats/archive.ts'
+import { Queries } from '../../../toolchain/queries.ts'
 import type { CompilerStart } from '../../../toolchain/registry-entries.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
-import type { AnswerChecks } from '../toolchain/answer-checks.ts'
 import { isApplesObject } from './hidden-inputs.ts'
 import { LINK_LIMITS, LinkClosures, type LinkerKind } from './link-closure.ts'
 import { isBitcode, type LinkPart } from './link-part.ts'
@@ -20,7 +20,8 @@ export interface LinkInputsComponents {
   readonly clock: Clock
   readonly table: PathTable
   readonly processes: ToolchainProcesses
-  readonly answerChecks?: AnswerChecks
+  /** By default, drivers are not observed. */
+  readonly queries?: Queries
 }
 
 /** Files as they were at one moment. Their paths are as a program opens them, and their times are left out. */
@@ -66,11 +67,11 @@ export class LinkInputs {
   readonly #files: PathTable
   readonly #closures: LinkClosures
 
-  constructor({ clock, table, processes, answerChecks }: LinkInputsComponents) {
-    this.machO = new MachOLinkers({ table, processes })
+  constructor({ clock, table, processes, queries = new Queries({ clock, processes }) }: LinkInputsComponents) {
+    this.machO = new MachOLinkers({ table, processes, queries })
     this.#clock = clock
     this.#files = table
-    this.#closures = new LinkClosures({ files: table, processes, clock, answerChecks })
+    this.#closures = new LinkClosures({ files: table, processes, clock, queries })
   }
 
   /** The inputs of an ELF link. Undefined if they are not all known. */

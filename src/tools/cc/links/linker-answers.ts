@@ -1,19 +1,16 @@
 import type { Clock } from '../../../base/clock.ts'
-import { sha256 } from '../../../base/data/digest.ts'
 import { statStamp } from '../../../base/files/file-stamp.ts'
-import { LINKER_ANSWERS_MAX, QUERY_RETRY_MS } from '../../../base/limits/limits.ts'
 import { baseName, tidyPath } from '../../../base/paths/file-name.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { directoriesWith } from '../../../toolchain/call-path.ts'
 import { loadedLibraries } from '../../../toolchain/loaded-libraries.ts'
 import { driverFolders, pathFolders } from '../../../toolchain/program-folders.ts'
+import type { CheckedAnswer, Queries, RunQuery } from '../../../toolchain/queries.ts'
 import { findInPath } from '../../../toolchain/toolchain-driver.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { movedText, reversed } from '../../shared/path-map.ts'
 import { hasRandomName, type RandomNames, randomNamesOf } from '../calls/random-names.ts'
 import { joinedPath } from '../includes/header-name.ts'
-import { type AnswerCheck, AnswerChecks } from '../toolchain/answer-checks.ts'
-import { QueryCache } from '../toolchain/query-cache.ts'
 import { areSpecsUnchanged, reportedSpecs, type SpecsState, specsState } from '../toolchain/reported-specs.ts'
 import { type LinkerCall, linkerSettings, parseLinkerCall } from './linker-call.ts'
 import type { LinkerQuery, LinkQuery } from './linker-query.ts'
@@ -42,152 +39,141 @@ export interface LinkerAnswer {
   readonly specs: SpecsState
 }
 
-/** What a linker says about itself. */
-interface LinkerFacts {
-  readonly folders: readonly string[]
-  readonly libraries: readonly string[]
-}
-
 interface CachedQuery {
   /** The random names that the driver was asked with. */
   readonly names: RandomNames
   /** Undefined if the query failed or its output was unusable. */
   readonly answer: LinkerAnswer | undefined
-  readonly check: AnswerCheck
 }
 
 export interface LinkerAnswersComponents {
   readonly files: PathTable
   readonly processes: ToolchainProcesses
   readonly clock: Clock
-  /** By default, drivers are not observed. */
-  readonly answerChecks?: AnswerChecks | undefined
+  readonly queries: Queries
 }
 
-/** Queries compilers for how they link, and caches the result per set of link arguments. */
-export class LinkerAnswers {
-  readonly #files: PathTable
-  readonly #processes: ToolchainProcesses
-  readonly #clock: Clock
-  readonly #answerChecks: AnswerChecks
-  readonly #cache: QueryCache<CachedQuery>
-  readonly #facts: QueryCache<LinkerFacts | undefined>
-
-  constructor({ files, processes, clock, answerChecks }: LinkerAnswersComponents) {
-    this.#files = files
-    this.#processes = processes
-    this.#clock = clock
-    this.#answerChecks = answerChecks ?? new AnswerChecks({ clock })
-    this.#cache = new QueryCache(clock, LINKER_ANSWERS_MAX)
-    this.#facts = new QueryCache(clock, LINKER_ANSWERS_MAX)
+/** Asks a compiler how it links with these arguments. Synchronous when cached; running the compiler takes about 20 ms. */
+export function linkerAnswer(
+  components: LinkerAnswersComponents,
+  query: LinkQuery,
+  linkerQuery: LinkerQuery,
+): LinkerAnswer | undefined | Promise<LinkerAnswer | undefined> {
+  const { toolchain, compiler, cwd, env, pass } = query
+  // Configure tests that differ only in their random names share an answer.
+  const names = randomNamesOf({ cwd, args: linkerQuery.args })
+  const cached = components.queries.askWithCheck<CachedQuery>(
+    {
+      kind: 'linker command',
+      inputs: [toolchain, movedText(JSON.stringify([compiler, cwd, linkerQuery.args, linkerQuery.env]), names)],
+      dependsOn: 'installation',
+      argv: [],
+      parse: async (run) => ({
+        names,
+        answer: await askDriver(components, run, query, linkerQuery).catch(() => undefined),
+      }),
+      isFailure: ({ answer }) => answer === undefined,
+      holds: ({ answer }) => answer === undefined || isCurrent(components.files, answer, pass),
+    },
+    query,
+  )
+  const own = ({ answer: found, check }: CheckedAnswer<CachedQuery>) => {
+    if (found.answer === undefined) return undefined
+    // PATH counts through what these searches find. A configure test gets no record.
+    if (query.invocation.source === undefined)
+      for (const name of new Set([...found.answer.linkerNames, ...check.programs])) directoriesWith(name, env, cwd)
+    return movedAnswer(found.answer, found.names, names)
   }
+  return cached instanceof Promise ? cached.then(own) : own(cached)
+}
 
-  /** Synchronous when cached; running the compiler takes about 20 ms. */
-  find(query: LinkQuery, linkerQuery: LinkerQuery): LinkerAnswer | undefined | Promise<LinkerAnswer | undefined> {
-    const { toolchain, compiler, cwd, env, pass } = query
-    // Configure tests that differ only in their random names share an answer.
-    const names = randomNamesOf({ cwd, args: linkerQuery.args })
-    const key = sha256(movedText(JSON.stringify([toolchain, compiler, cwd, linkerQuery.args, linkerQuery.env]), names))
-    const ask = async () => {
-      const checked = await this.#answerChecks.ask({ key, processes: this.#processes, env, pass }, (driver) =>
-        this.#ask(driver, query, linkerQuery).catch(() => undefined),
-      )
-      return { names, ...checked }
-    }
-    const cached = this.#cache.get(key, ask, (found, ageMs) => this.#isValid(found, ageMs, query))
-    const own = (found: CachedQuery) => {
-      if (found.answer === undefined) return undefined
-      // PATH counts through what these searches find. A configure test gets no record.
-      if (query.invocation.source === undefined)
-        for (const name of new Set([...found.answer.linkerNames, ...found.check.programs]))
-          directoriesWith(name, env, cwd)
-      return movedAnswer(found.answer, found.names, names)
-    }
-    return cached instanceof Promise ? cached.then(own) : own(cached)
-  }
+function isCurrent(files: PathTable, { absentFolders, absentLinkers, specs }: LinkerAnswer, pass: number): boolean {
+  return (
+    [...absentFolders, ...absentLinkers].every((path) => files.lookup(path, pass).state === 'absent') &&
+    areSpecsUnchanged(specs)
+  )
+}
 
-  /** Whether a cached result is still valid. Failures expire, since they may be transient. */
-  #isValid({ answer, check }: CachedQuery, ageMs: number, query: LinkQuery): boolean {
-    if (answer === undefined) return ageMs < QUERY_RETRY_MS && (!check.isObserved || check.holds(query))
-    const absent = [...answer.absentFolders, ...answer.absentLinkers]
-    return (
-      absent.every((path) => this.#isAbsent(path, query.pass)) && areSpecsUnchanged(answer.specs) && check.holds(query)
-    )
+async function askDriver(
+  { files, processes, clock, queries }: LinkerAnswersComponents,
+  run: RunQuery,
+  query: LinkQuery,
+  { args, env }: LinkerQuery,
+): Promise<LinkerAnswer | undefined> {
+  const { compiler, cwd, pass, invocation } = query
+  const ask = (extraArg: string) => run({ argv: [compiler, ...args, extraArg], cwd, env })
+  const isAbsent = (path: string) => files.lookup(path, pass).state === 'absent'
+  const begun = clock.wallTime()
+  const [linking, searchDirs] = await Promise.all([ask('-###'), ask('-print-search-dirs')])
+  const call = linking?.exitCode === 0 ? parseLinkerCall(linking.stderr, invocation.source) : undefined
+  if (linking === undefined || call === undefined) return undefined
+  const searched = searchDirs?.stdout ?? ''
+  const inPath = pathFolders(env['PATH'], cwd)
+  const own = driverFolders(searched, 'programs')
+  const collects = baseName(call.program) === 'collect2'
+  const name = collects ? `ld${call.flavour === undefined ? '' : `.${call.flavour}`}` : baseName(call.program)
+  const linker = findProgram(
+    collects ? ((await ask(`-print-prog-name=${name}`))?.stdout.trim() ?? '') : call.program,
+    inPath,
+  )
+  if (linker === undefined) return undefined
+  const absentLinkers = candidatesBefore(linker, name, own, inPath)
+  if (!absentLinkers.every(isAbsent)) return undefined
+  const argv = [linker, ...emulation(linking.stderr)] as const
+  const isTest = invocation.source !== undefined
+  const { stat } = files.lookup(linker, pass)
+  const facts = await queries.ask({
+    kind: 'linker',
+    inputs: [isTest, stat && statStamp(stat), stat?.link, stat?.period],
+    dependsOn: 'nothing',
+    argv,
+    parse: () => linkerFacts(processes, argv, isTest, env),
+  })
+  const ownFolders = driverFolders(searched, 'libraries').map((path) => tidyPath(path).replace(/(.)\/$/, '$1'))
+  const areKnown = ownFolders.length > 0 && ownFolders.every((path) => path.startsWith('/'))
+  if (facts === undefined || !areKnown) return undefined
+  const absentFolders = ownFolders.filter(isAbsent)
+  // A driver may prefer a linker whose name begins with the target.
+  const prefixed = `${/^Target: (.+)$/m.exec(linking.stderr)?.[1]}-${name}`
+  const programs = [
+    ...facts.libraries,
+    ...own.flatMap((folder) => ['lto1', 'lto-wrapper'].map((program) => joinedPath(folder, program))),
+    ...ltoDriverPaths(linking.stderr, searched),
+    ...[...own, ...inPath].map((folder) => joinedPath(folder, prefixed)),
+  ]
+  const names = randomNamesOf({ cwd, args })
+  const settings = linkerSettings(linking.stderr).filter((arg) => !hasRandomName(arg, names))
+  return {
+    call,
+    settings: settings.join(' '),
+    linker,
+    linkerFolders: facts.folders,
+    driverFolders: ownFolders,
+    absentFolders,
+    absentLinkers,
+    linkerNames: [name, prefixed],
+    programs,
+    specs: specsState(reportedSpecs(linking.stderr, searched, cwd), begun),
   }
+}
 
-  #isAbsent(path: string, pass: number): boolean {
-    return this.#files.lookup(path, pass).state === 'absent'
-  }
-
-  async #ask(
-    driver: ToolchainProcesses,
-    query: LinkQuery,
-    { args, env }: LinkerQuery,
-  ): Promise<LinkerAnswer | undefined> {
-    const { compiler, cwd, pass, invocation } = query
-    const ask = (extraArg: string) => driver.ask([compiler, ...args, extraArg], { cwd, env })
-    const begun = this.#clock.wallTime()
-    const [linking, searchDirs] = await Promise.all([ask('-###'), ask('-print-search-dirs')])
-    const call = linking?.exitCode === 0 ? parseLinkerCall(linking.stderr, invocation.source) : undefined
-    if (linking === undefined || call === undefined) return undefined
-    const searched = searchDirs?.stdout ?? ''
-    const inPath = pathFolders(env['PATH'], cwd)
-    const own = driverFolders(searched, 'programs')
-    const collects = baseName(call.program) === 'collect2'
-    const name = collects ? `ld${call.flavour === undefined ? '' : `.${call.flavour}`}` : baseName(call.program)
-    const linker = findProgram(
-      collects ? ((await ask(`-print-prog-name=${name}`))?.stdout.trim() ?? '') : call.program,
-      inPath,
-    )
-    if (linker === undefined) return undefined
-    const absentLinkers = candidatesBefore(linker, name, own, inPath)
-    if (!absentLinkers.every((path) => this.#isAbsent(path, pass))) return undefined
-    const argv = [linker, ...emulation(linking.stderr)] as const
-    const isTest = invocation.source !== undefined
-    const { stat } = this.#files.lookup(linker, pass)
-    const key = JSON.stringify([argv, isTest, stat && statStamp(stat), stat?.link, stat?.period])
-    const facts = await this.#facts.get(key, () => this.#factsOf(argv, isTest, env))
-    const ownFolders = driverFolders(searched, 'libraries').map((path) => tidyPath(path).replace(/(.)\/$/, '$1'))
-    const areKnown = ownFolders.length > 0 && ownFolders.every((path) => path.startsWith('/'))
-    if (facts === undefined || !areKnown) return undefined
-    const absentFolders = ownFolders.filter((path) => this.#isAbsent(path, pass))
-    // A driver may prefer a linker whose name begins with the target.
-    const prefixed = `${/^Target: (.+)$/m.exec(linking.stderr)?.[1]}-${name}`
-    const programs = [
-      ...facts.libraries,
-      ...own.flatMap((folder) => ['lto1', 'lto-wrapper'].map((program) => joinedPath(folder, program))),
-      ...ltoDriverPaths(linking.stderr, searched),
-      ...[...own, ...inPath].map((folder) => joinedPath(folder, prefixed)),
-    ]
-    const names = randomNamesOf({ cwd, args })
-    const settings = linkerSettings(linking.stderr).filter((arg) => !hasRandomName(arg, names))
-    return {
-      call,
-      settings: settings.join(' '),
-      linker,
-      linkerFolders: facts.folders,
-      driverFolders: ownFolders,
-      absentFolders,
-      absentLinkers,
-      linkerNames: [name, prefixed],
-      programs,
-      specs: specsState(reportedSpecs(linking.stderr, searched, cwd), begun),
-    }
-  }
-
-  /** Undefined for a linker with a built-in sysroot, which changes the meaning of absolute paths. */
-  async #factsOf(argv: readonly [string, ...string[]], isTest: boolean, env: LinkerQuery['env']) {
-    const [linker] = argv
-    const ask = (option: string) => this.#processes.ask([...argv, option], { cwd: '/', env })
-    const [about, sysroot, loaded] = await Promise.all([
-      ask('--verbose'),
-      ask('--print-sysroot'),
-      isTest ? undefined : loadedLibraries({ processes: this.#processes, temporaryFolder: '/' }, linker),
-    ])
-    if (about === undefined || sysroot === undefined || /^\/./.test(sysroot.stdout)) return undefined
-    const folders = [...about.stdout.matchAll(/SEARCH_DIR\("=?([^"]+)"\)/g)].flatMap(([, path]) => path ?? [])
-    return { folders, libraries: loaded?.libraries ?? [] }
-  }
+/** Undefined for a linker with a built-in sysroot, which changes the meaning of absolute paths. */
+async function linkerFacts(
+  processes: ToolchainProcesses,
+  argv: readonly [string, ...string[]],
+  isTest: boolean,
+  env: LinkerQuery['env'],
+) {
+  const [linker] = argv
+  const ask = (option: string) => processes.ask([...argv, option], { cwd: '/', env })
+  const [about, sysroot, loaded] = await Promise.all([
+    ask('--verbose'),
+    ask('--print-sysroot'),
+    isTest ? undefined : loadedLibraries({ processes, temporaryFolder: '/' }, linker),
+  ])
+  if (about === undefined || sysroot === undefined || /^\/./.test(sysroot.stdout)) return undefined
+  const folders = [...about.stdout.matchAll(/SEARCH_DIR\("=?([^"]+)"\)/g)].flatMap(([, path]) => path ?? [])
+  return { folders, libraries: loaded?.libraries ?? [] }
 }
 
 /** An answer for a test with other random names. Undefined if the driver itself searches a directory with such a name. */

@@ -8,6 +8,7 @@ import { slotFor } from '../../../execution/calls/suspension.ts'
 import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { Batch, type BatchInit, type BatchJob } from './batch.ts'
+import { prepareLtoCompiler } from './lto-compilers.ts'
 import { type LtransCall, ltransArgs, ltransObjection, parseLtransCall, partitionFiles } from './ltrans-call.ts'
 import { planPartition } from './partition-plan.ts'
 import type { LinkInit, LtoComponents, SplitLink } from './split-link.ts'
@@ -38,7 +39,7 @@ class GccLink implements SplitLink {
     this.#components = components
     this.#init = init
     this.compiler = isNameOf(call.hello.compiler, toolchain.driver) ? call.hello.compiler : toolchain.driver
-    components.ltoCompilers.prepare(toolchain) // The first time, this takes as long as the analysis.
+    prepareLtoCompiler(components, toolchain) // The first time, this takes as long as the analysis.
   }
 
   command(argv: readonly string[]): readonly string[] {

@@ -17,6 +17,7 @@ import { shippedWithoutLocale } from '../calls/environment.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
 import { identityOf } from '../keys/identity.ts'
 import { readerOf } from '../plans/diagnostics.ts'
+import { ltoCompilerDigest } from './lto-compilers.ts'
 import { LTO_COST } from './lto-cost.ts'
 import { readLtoObject } from './lto-object.ts'
 import { ltransArgs, PORTABLE_FILES } from './ltrans-call.ts'
@@ -43,7 +44,7 @@ export async function planPartition(
   const described = { subject, isCompile: true }
   const local = (reason: LocalReason): Untouched => ({ kind: 'untouched', ...described, reason, light: false })
   if (isGuarded(cwd, NOTHING_MORE)) return local('system-folder')
-  const lto1 = await components.ltoCompilers.digestOf(toolchain)
+  const lto1 = await ltoCompilerDigest(components, toolchain)
   if (lto1 === undefined) return local('unknown-compiler')
   const contents = await readFile(input)
   const bytes = contents.length
@@ -94,9 +95,7 @@ export async function planPartition(
       async objection({ result, readFrom }) {
         if (printed(result)) return { reason: 'messages-unrepeatable' }
         const doubt = readFrom === 'copies' ? undefined : await check.doubt(paths)
-        return (
-          uncachedFor(doubt) ?? ((await components.ltoCompilers.digestOf(toolchain)) === lto1 ? undefined : UNPROVEN)
-        )
+        return uncachedFor(doubt) ?? ((await ltoCompilerDigest(components, toolchain)) === lto1 ? undefined : UNPROVEN)
       },
     },
     // The input is gone when a sample would be checked, so only `--verify` compares it.

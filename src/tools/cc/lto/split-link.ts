@@ -4,7 +4,6 @@ import type { Call } from '../../../execution/calls/call.ts'
 import type { Dispatcher } from '../../../scheduler/placing/dispatcher.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CcComponents } from '../components.ts'
-import type { LtoCompilers } from './lto-compilers.ts'
 
 /** A running link that calls the launcher in place of the compiler. These inner calls bring its code generation to the agent. */
 export interface SplitLink extends Required<Pick<StepServer, 'serve' | 'end'>> {
@@ -27,7 +26,6 @@ export interface LinkInit {
 
 export interface LtoComponents extends CcComponents {
   readonly dispatcher: Pick<Dispatcher, 'slotsFor'>
-  readonly ltoCompilers: Pick<LtoCompilers, 'digestOf' | 'prepare'>
 }
 
 /** Returns undefined for a link that has to run untouched. */

@@ -1,10 +1,10 @@
 import { AgingMap } from '../../../base/collections/aging-map.ts'
-import { DRIVER_RUNS_MAX } from '../../../base/limits/limits.ts'
+import { OPTION_SETS_MAX } from '../../../base/limits/limits.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
+import type { Queries } from '../../../toolchain/queries.ts'
 import type { ListedInput } from '../../shared/input-lists.ts'
 import type { ObservingComponents } from '../../shared/observed/observed-command.ts'
 import type { Drivers } from '../toolchain/drivers.ts'
-import { Baselines } from './baselines.ts'
 
 /** A set of options with which a local compile has needed nothing beyond its input tree and its toolchain. */
 export interface PortableOptions {
@@ -17,10 +17,10 @@ export interface PortableOptions {
 /** What a node needs to observe gcc and clang. */
 export interface CcObserving extends ObservingComponents {
   readonly drivers: Pick<Drivers, 'run'>
-  readonly baselines: Baselines
+  readonly queries: Queries
   readonly portableOptions: AgingMap<string, PortableOptions>
 }
 
-export function ccObserving(components: ObservingComponents & Pick<CcObserving, 'drivers'>): CcObserving {
-  return { ...components, baselines: new Baselines(components), portableOptions: new AgingMap(DRIVER_RUNS_MAX) }
+export function ccObserving(components: ObservingComponents & Pick<CcObserving, 'drivers' | 'queries'>): CcObserving {
+  return { ...components, portableOptions: new AgingMap(OPTION_SETS_MAX) }
 }

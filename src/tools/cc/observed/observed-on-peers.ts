@@ -28,6 +28,7 @@ import { concreteArgs, runsOtherPrograms } from '../plans/concrete-call.ts'
 import { ParsedCompile } from '../plans/parsed-compile.ts'
 import type { PackedTree } from '../plans/tree-packer.ts'
 import { baselineArgs, beyondBaseline } from './baseline.ts'
+import { baselineOf } from './baselines.ts'
 import type { CcObserving, PortableOptions } from './components.ts'
 import { OBSERVED_ON_WORKER } from './observable-options.ts'
 import { firstBeyondTree, namedDirectories, probedDirectories, withDirectories } from './tree-coverage.ts'
@@ -59,7 +60,7 @@ export async function distributionOf(
   components: Components,
   compile: ObservedCompile,
 ): Promise<Distribution | undefined> {
-  const { table, log, baselines, portableOptions, settings, peers } = components
+  const { table, log, portableOptions, settings, peers } = components
   const { observed, toolchain, reader } = compile
   const { call } = observed.command
   if (settings.meshKey === undefined || !peers().some(({ announcement }) => announcement.observes)) return undefined
@@ -71,7 +72,7 @@ export async function distributionOf(
     const tree = await parsed.scan({ timeSlice: call.timeSlice })
     // Even for a fixed date, the C library reads the time zone's file, which a worker lacks.
     if (!tree?.distributable || tree.timeMacros?.usesDate || tree.timeMacros?.usesTime) return undefined
-    const baseline = await baselines.of(observed.command, baselineArgs(invocation))
+    const baseline = await baselineOf(components, observed.command, baselineArgs(invocation))
     if (baseline === undefined) return undefined
     const probed = FAMILIES[invocation.family].includes.checksDirectoryFirst ? probedDirectories(tree) : []
     // If the driver examines such a directory anyway, the worker would leave its failed lookup out of the log.

@@ -23,6 +23,7 @@ import { decisionIn, NAMES_INPUT } from '../toolchain/driver-decision.ts'
 import { type DriverRun, dryRunOf } from '../toolchain/drivers.ts'
 import { programsFor } from '../toolchain/needed-programs.ts'
 import { localOnlyArguments } from '../trees/tree-arguments.ts'
+import { objectionToObserving } from './baselines.ts'
 import type { CcObserving } from './components.ts'
 import { isCompilerStage, isUnobservable, mayBeObserved, OBSERVED_ON_WORKER } from './observable-options.ts'
 import { distributionOf } from './observed-on-peers.ts'
@@ -48,7 +49,8 @@ export async function planObserved(
   if (dryRun?.exitCode !== 0) return refused
 
   const command = commandOf(call, toolchain, invocation, dryRun)
-  const uncached = objectionTo(components, call, invocation, dryRun) ?? (await components.baselines.objection(command))
+  const uncached =
+    objectionTo(components, call, invocation, dryRun) ?? (await objectionToObserving(components, command))
   if (uncached !== undefined) return { ...refused, uncached }
   // gcc's specs files may add options that decide what it records.
   const stageOptions = dryRun.commands.flat().filter((arg) => /^-(?:g|flto|frecord|fverbose)/.test(arg))
@@ -75,12 +77,15 @@ export async function planObserved(
 /** The commands that the options lead to, with what specs and configuration files add. */
 function dryRunFor(
   { drivers }: CcObserving,
-  { hello, env }: Call,
+  { hello, env, began }: Call,
   toolchain: Toolchain,
   { options, language }: CompileInvocation,
 ): Promise<DriverRun | undefined> {
   const kept = options.flatMap(({ args, unlisted }) => (!unlisted && NAMES_INPUT.test(args[0] ?? '') ? [] : args))
-  return drivers.run({ ...hello, toolchain, env }, { args: [...dryRunOf([], language), ...kept], state: hello.cwd })
+  return drivers.run(
+    { ...hello, toolchain, env, after: began.now },
+    { args: [...dryRunOf([], language), ...kept], inputs: [hello.cwd] },
+  )
 }
 
 function commandOf(
@@ -122,10 +127,9 @@ function objectionTo(
   { args }: CompileInvocation,
   { commands, files }: DriverRun,
 ): Uncached | undefined {
-  const programs = commands.flatMap(([name = '', second]) => {
-    if (second === undefined) return [] // clang's note `(in-process)`.
-    return name.includes('/') ? inFolder(hello.cwd, name) : (findInCallPath(name, env, hello.cwd) ?? name)
-  })
+  const programs = commands.map(([name = '']) =>
+    name.includes('/') ? inFolder(hello.cwd, name) : (findInCallPath(name, env, hello.cwd) ?? name),
+  )
   const passed = commands.flat()
   const cause =
     programs.find((path) => !isBinary(path) || !isCompilerStage(path)) ??

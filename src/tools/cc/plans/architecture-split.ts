@@ -11,6 +11,7 @@ import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { type ArchitectureCompiles, compilesByArchitecture, linesOfArchitectures } from '../calls/architectures.ts'
 import type { Invocation } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
+import { confirmSplit } from '../toolchain/universal-commands.ts'
 import { endAsDriver, hasDriverMessage } from './compiler-splits.ts'
 import { concreteArgs } from './concrete-call.ts'
 
@@ -42,7 +43,7 @@ function splitOf(components: CcComponents, init: Compiles): Split {
     logsParts: true,
     async serve(call, run) {
       const { launcher } = call
-      const confirmed = await components.universalCommands.confirm(launcher, init.toolchain, init)
+      const confirmed = await confirmSplit(components, launcher, init.toolchain, init)
       if (confirmed === undefined) return false
       if (confirmed.join === undefined) {
         const results = await compileAll(components, call, init, run)

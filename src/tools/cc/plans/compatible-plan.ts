@@ -57,7 +57,9 @@ export async function withCompatible(
     return { ...plan, causes: { ...plan.causes, 'no-toolchain': 'compatible ones are still being tested' } }
   if (compilers.length === 0 || llvmMajor === undefined) return plan
   // The defaults shape a worker's command. They do not change what a stored result is good for.
-  const defaults = await waitUnnoted(() => compatible.drivers.defaults({ ...client, invocation }))
+  const defaults = await waitUnnoted(() =>
+    compatible.drivers.defaults({ ...client, invocation, after: call.began.now }),
+  )
   if (defaults === undefined) return plan
   // Version 0.3 paired different versions of LLVM, and 0.6 ignored `anyAppleOS`. Their results have other prefixes.
   const prefix = isAppleTarget(defaults.triple) && llvmMajor >= ANY_APPLE_OS_SINCE ? 'same-availability' : 'same-llvm'

@@ -18,6 +18,7 @@ import { recordsTerminal } from '../diagnostics/recorded-terminal.ts'
 import { FAMILIES } from '../families/families.ts'
 import { exchangesInterfaces, importsModules } from '../includes/module-inputs.ts'
 import { usesTemporaryDirectory } from '../keys/temporary-directories.ts'
+import { prepareLtoCompiler } from '../lto/lto-compilers.ts'
 import { isExact } from '../preprocessed/preprocess.ts'
 import type { Decision } from '../toolchain/driver-decisions.ts'
 import { ltoCompilerFor, programsFor } from '../toolchain/needed-programs.ts'
@@ -169,7 +170,7 @@ function remotePlan(
     },
 
     async prepare(peer) {
-      if (ltoCompilerFor(invocation) !== undefined) components.ltoCompilers?.prepare(toolchain)
+      if (ltoCompilerFor(invocation) !== undefined) prepareLtoCompiler(components, toolchain)
       if (tree?.distributable === false) return 'tells-time'
       if (takesTree(peer)) {
         compile.check.listInputsIfDue()
@@ -258,7 +259,7 @@ function onlyWhereVouched(
  */
 export function withDecision(
   { driverDecisions, peers }: Pick<CcComponents, 'driverDecisions' | 'peers'>,
-  { hello, invocation, toolchain, env }: Pick<TreeJob, 'hello' | 'invocation' | 'toolchain' | 'env'>,
+  { hello, invocation, toolchain, env, look }: Pick<TreeJob, 'hello' | 'invocation' | 'toolchain' | 'env' | 'look'>,
   tree: Pick<PackedTree, 'decision'> | undefined,
   remote: RemotePlan,
 ): RemotePlan {
@@ -282,7 +283,8 @@ export function withDecision(
     },
 
     async prepare(peer) {
-      if (inspectsMachine) decision ??= await driverDecisions.of({ ...hello, toolchain, invocation, env, target })
+      if (inspectsMachine)
+        decision ??= await driverDecisions.of({ ...hello, toolchain, invocation, env, target, after: look?.after })
       if (inspectsMachine && decision === undefined) return 'host-specific'
       return peer !== undefined && unablePeers().includes(peer) ? 'peers-unable' : remote.prepare?.(peer)
     },

@@ -15,7 +15,6 @@ import { compileNeeds } from '../compatible/options.ts'
 import type { CcComponents } from '../components.ts'
 import { planObserved } from '../observed/observed-plan.ts'
 import { isExact, textObjection } from '../preprocessed/preprocess.ts'
-import type { AnswerUse } from '../toolchain/answer-checks.ts'
 import type { OptionsCall } from '../toolchain/config-options.ts'
 import { indexOfFlags, type LinkingCall, withFlags } from '../toolchain/linked-compiles.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
@@ -60,6 +59,7 @@ async function planListed(components: CcComponents, call: Call, toolchain: Toolc
   const { env, hello } = call
   const { tool, cwd } = hello
   const isElsewhere = hasOtherView(components, call)
+  const after = call.began.now
   const args = await concreteArgs(components, call, toolchain)
   const parse = (given: readonly string[]) =>
     parseInvocation(
@@ -77,20 +77,20 @@ async function planListed(components: CcComponents, call: Call, toolchain: Toolc
     if (split !== undefined) return { ...untouched(call, local('several-architectures', cause)), split }
   }
   if (parsed.kind === 'local' && parsed.reason === 'host-specific')
-    parsed = (await components.nativeTuning.asTyped({ ...hello, toolchain, args }, parse)) ?? parsed
+    parsed = (await components.nativeTuning.asTyped({ ...hello, toolchain, args, after }, parse)) ?? parsed
   const compiled = parsed.kind === 'compile' ? parsed : (parsed.localOnly ?? parsed.lists?.[0])
   if (compiled !== undefined && runsOtherPrograms(components, call, compiled))
     return untouched(call, withOtherPrograms(parsed))
 
   const complete = await withDriverInputs(
     components,
-    { ...hello, family: toolchain.family, toolchain, args, env, after: call.began.now },
+    { ...hello, family: toolchain.family, toolchain, args, env, after },
     parsed,
   )
   const seen = isElsewhere ? seenFromElsewhere(complete, hello.args) : complete
   const isRelative = hello.calledAs !== undefined
   const allowed = isRelative ? byRelativePath(seen, isNameOf(hello.compiler, toolchain.driver)) : seen
-  const invocation = await withFlagsOfLink(components, { ...hello, toolchain, args, env }, allowed)
+  const invocation = await withFlagsOfLink(components, { ...hello, toolchain, args, env, after }, allowed)
   if (invocation.kind === 'compile') {
     const planned = await planCompile(components, call, invocation, toolchain)
     if (planned.kind === 'untouched' || planned.invocation === undefined) return planned
@@ -147,7 +147,7 @@ function aheadPlan(components: CcComponents, call: Call, invocation: CompileInvo
 /** Adds what the driver takes from files and from the environment. If that is unknown, the call is local and uncached. */
 async function withDriverInputs(
   { implicitOptions }: CcComponents,
-  call: OptionsCall & AnswerUse,
+  call: OptionsCall,
   invocation: Invocation,
 ): Promise<Invocation> {
   const complete = (compile: CompileInvocation) => implicitOptions.withInputs(call, compile)

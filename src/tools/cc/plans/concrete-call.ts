@@ -7,12 +7,13 @@ import type { CcComponents } from '../components.ts'
 /** A call's arguments with `-march=native`, specs files and variables resolved, so that they mean the same on every machine. */
 export async function concreteArgs(
   { nativeTuning, implicitOptions }: CcComponents,
-  { hello: { compiler, tool, args, cwd }, env }: Call,
+  { hello: { compiler, tool, args, cwd }, env, began }: Call,
   toolchain: Toolchain,
 ): Promise<readonly string[]> {
-  const tuned = await nativeTuning.concrete({ toolchain, compiler, args, cwd })
+  const after = began.now
+  const tuned = await nativeTuning.concrete({ toolchain, compiler, args, cwd, after })
   const { family } = toolchain
-  const explicit = await implicitOptions.plain({ family, toolchain, compiler, tool, args: tuned, cwd, env })
+  const explicit = await implicitOptions.plain({ family, toolchain, compiler, tool, args: tuned, cwd, env, after })
   return withDeploymentTarget({ family, toolchain, args: explicit, env })
 }
 

@@ -7,7 +7,7 @@ import { Variables } from '../../../inputs/variables.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CcComponents } from '../components.ts'
 import { diagnosticsFormatFor, WITH_LINKS, withoutRecordedOptions } from '../diagnostics/choose-format.ts'
-import type { Ask } from '../diagnostics/diagnostics-probe.ts'
+import { type Ask, knownColours, knownLocale, probeColours, probeLocale } from '../diagnostics/diagnostics-probe.ts'
 import { DECIDES_LINKS, showsLinks, withLinks } from '../diagnostics/gcc-links.ts'
 import { isEnglishLocale, localeByName } from '../diagnostics/message-locale.ts'
 import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
@@ -22,9 +22,10 @@ export function readerOf(
 ): DiagnosticsReader {
   const { stderrIsTerminal } = call.hello
   const { env } = call
-  const messageLocale = components.diagnosticsProbe.messageLocale(toolchain, env)
+  const { queries } = components
+  const messageLocale = knownLocale(queries, toolchain, env)
   const terminal = Variables.forTerminal(env)
-  const colours = stderrIsTerminal && components.diagnosticsProbe.colours(toolchain, terminal)
+  const colours = stderrIsTerminal && knownColours(queries, toolchain, terminal)
   const format = diagnosticsFormatFor({ toolchain, args, env: terminal, stderrIsTerminal, colours }, messageLocale)
   const { sure } = localeByName(env, toolchain)
   // A message catalogue could translate the comments that `-fverbose-asm` writes into the assembly.
@@ -32,13 +33,13 @@ export function readerOf(
   if (!FAMILIES[toolchain.family].diagnostics.dependsOnLocale) {
     // The format includes the terminal's width, so only the guess about colours is left to check.
     const isRight = async () =>
-      (await components.diagnosticsProbe.askColours(toolchain, env, askLocally(components, call, 'stdout'))) === colours
+      (await probeColours(queries, toolchain, env, askLocally(components, call, 'stdout'))) === colours
     const shown = async (stderr: Uint8Array) =>
       stderr.length === 0 || !stderrIsTerminal || (await isRight()) ? stderr : undefined
     return { ...sameForOwn(format, shown), isCommon: async () => true }
   }
 
-  const hear = () => components.diagnosticsProbe.hear(toolchain, env, askLocally(components, call, 'stderr'))
+  const hear = () => probeLocale(queries, toolchain, env, askLocally(components, call, 'stderr'))
   const isCommon = async (stderr: Uint8Array) =>
     sure ||
     ((isEnglishLocale(env) || !OF_OTHERS.test(Buffer.from(stderr).toString('latin1'))) &&
@@ -65,11 +66,7 @@ export async function confirmFormat(
   args: readonly string[],
 ): Promise<boolean> {
   if (!call.hello.stderrIsTerminal) return true
-  const colours = await components.diagnosticsProbe.askColours(
-    toolchain,
-    call.env,
-    askLocally(components, call, 'stdout'),
-  )
+  const colours = await probeColours(components.queries, toolchain, call.env, askLocally(components, call, 'stdout'))
   return colours !== undefined && readerOf(components, call, toolchain, args).format !== undefined
 }
 

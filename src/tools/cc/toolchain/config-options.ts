@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path'
-import { oncePerObject } from '../../../base/collections/memoize.ts'
+import { isDeepStrictEqual } from 'node:util'
+import type { AnswerUse } from '../../../toolchain/answer-checks.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import { splitConfigFiles } from '../calls/config-file-options.ts'
@@ -8,7 +9,7 @@ import type { FileReader } from '../calls/local-files.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { readConfiguration, reportedConfigFiles } from './clang-configuration.ts'
-import { type DriverRun, type Drivers, dryRunOf } from './drivers.ts'
+import { type DriverRun, type Drivers, dryRunOf, type RunDriver } from './drivers.ts'
 
 export interface OptionsComponents {
   readonly drivers: Drivers
@@ -20,6 +21,7 @@ export interface OptionsCall extends CompilerCall {
   readonly toolchain: Pick<Toolchain, 'id' | 'driver' | 'target' | 'cxx' | 'configurable'>
   /** The path by which the compiler was invoked. */
   readonly compiler: string
+  readonly after?: AnswerUse['after']
 }
 
 /**
@@ -41,36 +43,39 @@ export async function withConfigOptions(
   if (sources.length === 0 || asks || (names.length === 0 && expanded.includes(NO_CONFIG))) return args
   const local = names.length > 0 ? args : [STAYS_LOCAL, ...args]
   const selecting = options.flatMap(({ args }) => (SELECTS_FILES.test(args[0] ?? '') ? args : []))
-  const run = await drivers.run(call, {
+  const query = {
+    kind: 'configuration',
     args: dryRunOf([...names.map((name) => `--config=${name}`), ...selecting, '-v'], 'c'),
     variables: { HOME: env.get('HOME') },
-  })
-  if (run?.exitCode !== 0 || run.configFolders.length === 0) return local
-  const hasFiles = run.files.read.length > 0
+  }
+  const configuration = await drivers.ask(call, query, (run, runAgain) => configurationOf(run, selecting, runAgain))
+  if (configuration === undefined) return local
+  const { hasFiles, configured, affectsLinks, isSameAsArguments } = configuration
   // A worker that compiles preprocessed source runs the driver by its real path, and would find the files beside that.
   if (!hasFiles && !(toolchain.configurable && selecting.includes(BESIDE_LINK))) return args
-  const { configured, affectsLinks, commands } = configurationOf(run)
   if ((affectsLinks && mode === 'link') || recordsCommandLine([...configured, ...expanded])) return local
   // For a relative name, `<CFGDIR>` depends on how PWD spells the working directory.
   if (names.some((name) => !isAbsolute(name)) && configured.some((arg) => arg.includes('/'))) return args
-  const explicit = asArguments(configured)
-  const query = { args: dryRunOf([...explicit, ...selecting, '-v'], 'c'), state: run.files.stamp }
-  // The driver treats some options differently on the command line.
-  const again = hasFiles ? await drivers.run(call, query) : run
-  return again && configurationOf(again).commands === commands ? [...explicit, ...rest] : local
+  return isSameAsArguments ? [...asArguments(configured), ...rest] : local
 }
 
 /** The files are read after their stamps were taken, so that no edit goes unnoticed. */
-const configurationOf = oncePerObject((run: DriverRun) => {
+async function configurationOf(run: DriverRun, selecting: readonly string[], runAgain: RunDriver) {
+  if (run.exitCode !== 0 || run.configFolders.length === 0) return undefined
   const all = readConfiguration(reportedConfigFiles(run.stderr)).options
+  // Without offloading, which stays local, every compile is for the host.
+  const configured = all.filter((arg) => !arg.startsWith('$') && arg !== '-Xarch_host')
+  const hasFiles = run.files.read.length > 0
+  // The driver treats some options differently on the command line.
+  const explicit = hasFiles ? await runAgain(dryRunOf([...asArguments(configured), ...selecting, '-v'], 'c'), {}) : run
   return {
-    // Without offloading, which stays local, every compile is for the host.
-    configured: all.filter((arg) => !arg.startsWith('$') && arg !== '-Xarch_host'),
+    hasFiles,
+    configured,
     /** Whether there are link-only options (`$-lfoo`), which clang puts after all others. */
     affectsLinks: all.some((arg) => arg.startsWith('$')),
-    commands: JSON.stringify(run.commands),
+    isSameAsArguments: isDeepStrictEqual(explicit?.commands, run.commands),
   }
-})
+}
 
 /** clang never warns that an option of a configuration file is unused. */
 function asArguments(options: readonly string[]): readonly string[] {

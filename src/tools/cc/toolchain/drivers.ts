@@ -1,46 +1,40 @@
-import { delimiter, dirname, isAbsolute } from 'node:path'
+import { delimiter, dirname } from 'node:path'
 import type { Clock } from '../../../base/clock.ts'
-import { DRIVER_RUNS_MAX, QUERY_RETRY_MS } from '../../../base/limits/limits.ts'
-import { noting } from '../../../inputs/dependencies.ts'
 import { disk, type Reads } from '../../../inputs/reads.ts'
+import type { AnswerUse } from '../../../toolchain/answer-checks.ts'
 import { type ConfigFolder, haveSameConfigFiles, listConfigFolder } from '../../../toolchain/config-folders.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
+import type { Queries, Query, QueryKey, QueryVariables, RunQuery } from '../../../toolchain/queries.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
-import type { Answer, ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import type { Answer } from '../../../toolchain/toolchain-process.ts'
 import { STARTING_VARIABLES } from '../calls/environment.ts'
 import { readConfiguration, reportedConfigFiles, reportedConfigFolders } from './clang-configuration.ts'
 import { driverCommands, withoutTemporaryName } from './driver-commands.ts'
-import { QueryCache } from './query-cache.ts'
 import { areSpecsUnchanged, mentionsSpecs, reportedSpecs, type SpecsState, specsState } from './reported-specs.ts'
 
 export interface DriversComponents {
-  readonly clock: Pick<Clock, 'now' | 'wallTime'>
-  readonly processes: ToolchainProcesses
+  readonly clock: Pick<Clock, 'wallTime'>
+  readonly queries: Queries
   readonly table?: Reads
 }
 
-/** The call on whose behalf a driver is asked. */
-export interface DriverCall {
+/** The call on whose behalf a driver is asked. Of its variables, only the `STARTING_VARIABLES` reach the driver. */
+export interface DriverCall extends AnswerUse {
   readonly toolchain: Pick<Toolchain, 'id' | 'driver' | 'assemblerFolder'>
   /** The path by which the compiler was invoked. */
   readonly compiler: string
   readonly cwd: string
-  /** Only its `STARTING_VARIABLES` reach the driver. */
-  readonly env?: ReadonlyMap<string, string>
 }
 
-export type Variables = Readonly<Record<string, string | undefined>>
-
-export interface DriverQuery {
+export interface DriverQuery extends Partial<Pick<QueryKey, 'kind' | 'inputs' | 'dependsOn'>> {
   readonly args: readonly string[]
   /** Added to the environment that a worker would give the driver. */
-  readonly variables?: Variables | undefined
-  /** Changes with what else the answer depends on, and the driver does not report. */
-  readonly state?: unknown
-  /** How long an answer is reused, if there is no such `state`. */
-  readonly freshMs?: number | undefined
+  readonly variables?: QueryVariables | undefined
 }
+
+/** Runs the driver again as part of the same query. */
+export type RunDriver = (args: readonly string[], variables?: QueryVariables) => Promise<DriverRun | undefined>
 
 /** What a driver answered, and the files that told it so. */
 export interface DriverRun extends Answer {
@@ -63,65 +57,81 @@ export function dryRunOf(options: readonly string[], language: string): readonly
   return ['-###', ...options, '-c', '-x', language, DRY_RUN_SOURCE, '-o', 'null.o']
 }
 
-/** Runs compiler drivers to learn what they would do, and caches their answers. */
+/** Runs compiler drivers to learn what they would do. */
 export class Drivers {
-  readonly processes: ToolchainProcesses
   readonly #components: DriversComponents
-  readonly #runs: QueryCache<{ readonly cwd: string; readonly run: DriverRun | undefined }>
 
   constructor(components: DriversComponents) {
-    this.processes = components.processes
     this.#components = components
-    this.#runs = new QueryCache(components.clock, DRIVER_RUNS_MAX)
   }
 
-  /**
-   * Undefined if the driver does not answer. It is the same object while the files that the driver reported are
-   * unchanged. A failure is reused only for a while, and only in its own directory.
-   */
-  async run(call: DriverCall, query: DriverQuery): Promise<DriverRun | undefined> {
-    const { args, variables = {}, state, freshMs = Number.POSITIVE_INFINITY } = query
-    const where = namesRelativePath(args, variables) && call.cwd
-    const key = JSON.stringify([call.toolchain.id, call.compiler, where, args, variables, state])
-    const ask = async () => ({ cwd: call.cwd, run: await this.runAgain(call, query) })
-    const cached = await this.#runs.get(key, ask, ({ cwd, run }, ageMs) => {
-      if (ageMs >= freshMs || (run?.exitCode !== 0 && (ageMs >= QUERY_RETRY_MS || cwd !== call.cwd))) return false
-      return run === undefined || (this.#isCurrent(run) && (cwd === call.cwd || !readsFromWorkingDirectory(run)))
-    })
-    if (cached.run?.exitCode !== 0 || query.freshMs !== undefined) noting()?.addObstacle("the driver's answer expires")
-    return cached.run
+  /** Undefined if the driver does not answer. It is the same object for as long as the answer holds. */
+  run(call: DriverCall, query: DriverQuery): Promise<DriverRun | undefined> {
+    return this.ask(call, query, (run) => run)
   }
 
-  /** Like `run`, but bypasses the cache. */
-  async runAgain(
+  /** What `parse` derives from such a run. A failure is reused only in its own directory. */
+  async ask<T>(
     call: DriverCall,
-    { args, variables }: DriverQuery,
-    processes = this.processes,
-  ): Promise<DriverRun | undefined> {
-    const { clock } = this.#components
+    { kind = 'dry run', inputs, dependsOn = 'reported-files', args, variables }: DriverQuery,
+    parse: (run: DriverRun, runAgain: RunDriver) => T | Promise<T>,
+  ): Promise<T | undefined> {
+    const { toolchain, compiler, cwd } = call
+    const query: Query<{ cwd: string; run: DriverRun | undefined; hasFailed: boolean; parsed: T | undefined }> = {
+      kind,
+      inputs: [toolchain.id, inputs],
+      dependsOn,
+      argv: [compiler, ...args],
+      cwd,
+      env: variables,
+      parse: async (runQuery) => {
+        const runDriver = this.runner(call, runQuery)
+        const run = await runDriver(args, variables)
+        let hasFailed = run?.exitCode !== 0
+        const runAgain: RunDriver = async (others, more = variables) => {
+          const other = await runDriver(others, more)
+          hasFailed ||= other === undefined
+          return other
+        }
+        const parsed = run && (await parse(run, runAgain))
+        return { cwd, run, hasFailed, parsed }
+      },
+      isFailure: ({ hasFailed }) => hasFailed,
+      holds: ({ run, hasFailed, cwd: askedIn }) =>
+        (run === undefined || this.#isCurrent(run)) &&
+        (askedIn === cwd || !(hasFailed || (run && readsFromWorkingDirectory(run)))),
+      confirmed: ({ parsed }, key) => [key, parsed],
+    }
+    return (await this.#components.queries.ask(query, call)).parsed
+  }
+
+  /** Runs the call's driver for a query. */
+  runner(call: DriverCall, run: RunQuery): RunDriver {
     const { toolchain, compiler, cwd } = call
     // A wrapper would need the call's PATH to find the driver.
     const program = isNameOf(compiler, toolchain.driver) ? compiler : toolchain.driver
-    const where = { cwd, env: environmentOf(call, variables) }
-    const begun = clock.wallTime()
-    const answer = await processes.ask([program, ...args], where)
-    if (answer === undefined) return undefined
-    const { stderr } = answer
-    const searched = mentionsSpecs(stderr) ? await processes.ask([program, ...args, SEARCH_DIRS], where) : answer
-    if (searched === undefined) return undefined
-    const { read, passed } = reportedSpecs(stderr, searched.stdout, cwd)
-    const configs = readConfiguration(reportedConfigFiles(stderr)).files
-    const commands = driverCommands(stderr).map((command) =>
-      withoutTemporaryName(command).filter((arg) => !/-compilation-dir=/.test(arg)),
-    )
-    const clang = args.includes('-v') ? commands.find((command) => command[1] === '-cc1')?.[0] : undefined
-    const folders = clang === undefined ? [] : [...reportedConfigFolders(stderr).values(), dirname(clang)]
-    return {
-      ...answer,
-      commands,
-      diagnostics: stderr.match(/ (?:warning|error): .*/g)?.join() ?? '',
-      files: specsState({ read: [...read, ...configs], passed }, begun),
-      configFolders: folders.map(listConfigFolder),
+    return async (args, variables) => {
+      const where = { cwd, env: environmentOf(call, variables) }
+      const begun = this.#components.clock.wallTime()
+      const answer = await run({ ...where, argv: [program, ...args] })
+      if (answer === undefined) return undefined
+      const { stderr } = answer
+      const searched = mentionsSpecs(stderr) ? await run({ ...where, argv: [program, ...args, SEARCH_DIRS] }) : answer
+      if (searched === undefined) return undefined
+      const { read, passed } = reportedSpecs(stderr, searched.stdout, cwd)
+      const configs = readConfiguration(reportedConfigFiles(stderr)).files
+      const commands = driverCommands(stderr).map((command) =>
+        withoutTemporaryName(command).filter((arg) => !/-compilation-dir=/.test(arg)),
+      )
+      const clang = args.includes('-v') ? commands.find((command) => command[1] === '-cc1')?.[0] : undefined
+      const folders = clang === undefined ? [] : [...reportedConfigFolders(stderr).values(), dirname(clang)]
+      return {
+        ...answer,
+        commands,
+        diagnostics: stderr.match(/ (?:warning|error): .*/g)?.join() ?? '',
+        files: specsState({ read: [...read, ...configs], passed }, begun),
+        configFolders: folders.map(listConfigFolder),
+      }
     }
   }
 
@@ -137,27 +147,10 @@ export class Drivers {
 
 const SEARCH_DIRS = '-print-search-dirs'
 
-function environmentOf({ toolchain, env }: DriverCall, variables: Variables = {}): Readonly<Record<string, string>> {
-  const all = [
-    ['PATH', programFolders(toolchain).join(delimiter)] as const,
-    ...STARTING_VARIABLES.map((name) => [name, env?.get(name)] as const),
-    ...Object.entries({ ...variables, LC_ALL: 'C' }),
-  ]
-  return Object.fromEntries(all.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])))
+function environmentOf({ toolchain, env }: DriverCall, variables: QueryVariables | undefined): QueryVariables {
+  const starting = Object.fromEntries(STARTING_VARIABLES.map((name) => [name, env?.get(name)]))
+  return { PATH: programFolders(toolchain).join(delimiter), ...starting, ...variables, LC_ALL: 'C' }
 }
-
-/** Whether the driver is told to look into a directory that depends on the working directory, as `/proc/self/cwd` does. */
-export function namesRelativePath(args: readonly string[], variables: Variables = {}): boolean {
-  const named = args.flatMap((arg, at) => {
-    const value = NAMES_DIRECTORY.exec(arg)?.[1]
-    return value === undefined ? [] : value || (args[at + 1] ?? '')
-  })
-  const listed = Object.values(variables).flatMap((value) => value?.split(delimiter) ?? [])
-  return [...named, ...listed].some((path) => !isAbsolute(path) || path.startsWith('/proc/'))
-}
-
-const NAMES_DIRECTORY =
-  /^-(?:-sysroot|isysroot|iprefix|stdlib\+\+-isystem|-gcc-toolchain|-gcc-install-dir|resource-dir|-config(?==))=?(.*)/
 
 function readsFromWorkingDirectory({ stderr, files }: DriverRun): boolean {
   return mentionsSpecs(stderr) && files.read.some((path) => !stderr.includes(`Reading specs from ${path}`))

@@ -1,27 +1,20 @@
 import { isAbsolute } from 'node:path'
-import type { Clock } from '../../../base/clock.ts'
 import { AgingMap } from '../../../base/collections/aging-map.ts'
 import { getOrInsert, memoize, oncePerObject } from '../../../base/collections/memoize.ts'
 import { sha256 } from '../../../base/data/digest.ts'
-import {
-  DRIVER_RUNS_MAX,
-  HARMLESS_VALUES_MAX,
-  OBSERVED_VARIABLES_MAX,
-  QUERY_RETRY_MS,
-  SEARCH_ANSWERS_MAX,
-} from '../../../base/limits/limits.ts'
+import { HARMLESS_VALUES_MAX, OBSERVED_VARIABLES_MAX, OPTION_SETS_MAX } from '../../../base/limits/limits.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import { isPathVariable } from '../../../inputs/node-state.ts'
 import { Variables } from '../../../inputs/variables.ts'
 import { directoriesWith } from '../../../toolchain/call-path.ts'
-import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import { namesRelativePath, type Queries, type Query } from '../../../toolchain/queries.ts'
+import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import { comparedVariables, type Variable } from '../calls/environment.ts'
 import type { CompileInvocation, EnvironmentEffect } from '../calls/invocation.ts'
 import { includeOptions } from '../includes/include-options.ts'
-import { AnswerChecks, type AnswerUse, type CheckedAnswer } from './answer-checks.ts'
+import type { OptionsCall } from './config-options.ts'
 import { decidingOptions, NAMES_INPUT, SELECTS_INSTALLATION } from './driver-decision.ts'
-import { type DriverCall, type DriverRun, type Drivers, dryRunOf, namesRelativePath } from './drivers.ts'
-import { QueryCache } from './query-cache.ts'
+import { type DriverRun, type Drivers, dryRunOf } from './drivers.ts'
 
 /** The facts that the environment adds to a compile's key. Empty if it has no effect beyond the variables that are sent. */
 export function environmentFacts({ environment }: Pick<CompileInvocation, 'environment'>): readonly string[] {
@@ -42,11 +35,16 @@ export interface UnknownEffect {
 
 type Effect = EnvironmentEffect | UnknownEffect | undefined
 
+interface Comparison {
+  readonly effect: Effect
+  /** The digest of the driver's commands under the call's environment. */
+  readonly commands?: string
+  readonly exitCode?: number
+}
+
 export interface EnvironmentEffectsComponents {
-  readonly clock: Pick<Clock, 'now' | 'wallTime'>
   readonly drivers: Drivers
-  /** By default, drivers are not observed. */
-  readonly answerChecks?: AnswerChecks
+  readonly queries: Queries
 }
 
 /** What has been seen for one toolchain and set of options. */
@@ -61,84 +59,92 @@ interface Observations {
  * Finds out what a call's environment does to its compile, by comparing the driver's commands under that environment
  * and under a worker's. That takes one dry run for each environment and set of options. Environments are compared as a
  * whole, because some variables only have an effect together.
+ *
+ * Without tracing, each build repeats that dry run. It shows all that the driver makes of the machine for these options,
+ * so it also confirms the compile's other answers, such as its search path.
  */
 export class EnvironmentEffects {
-  readonly #drivers: Drivers
-  readonly #effects: QueryCache<CheckedAnswer<Effect>>
-  readonly #answerChecks: AnswerChecks
-  readonly #observations = new AgingMap<string, Observations>(DRIVER_RUNS_MAX / 2)
+  readonly #components: EnvironmentEffectsComponents
+  readonly #observations = new AgingMap<string, Observations>(OPTION_SETS_MAX / 2)
 
-  constructor({ clock, drivers, answerChecks }: EnvironmentEffectsComponents) {
-    this.#answerChecks = answerChecks ?? new AnswerChecks({ clock })
-    this.#drivers = drivers
-    this.#effects = new QueryCache(clock, SEARCH_ANSWERS_MAX)
+  constructor(components: EnvironmentEffectsComponents) {
+    this.#components = components
   }
 
-  /** Undefined if the environment has no effect. */
-  of(call: DriverCall & AnswerUse, invocation: CompileInvocation): Effect | Promise<Effect> {
+  /** `effect` is undefined if the environment has none. */
+  async of(
+    call: OptionsCall,
+    invocation: CompileInvocation,
+  ): Promise<{ effect: Effect; confirmedBy?: string | undefined }> {
+    const { drivers, queries } = this.#components
+    const { toolchain, compiler, cwd } = call
     const args = dryRunOf(interpretedOptions(invocation.options)(invocation.family), invocation.language)
-    const where = namesRelativePath(args) ? call.cwd : ''
-    const query = [call.toolchain.id, call.compiler, where, invocation.specs?.state, ...args].join('\0')
-    const seen = getOrInsert(this.#observations, query, () => ({ harmless: new Map(), suspects: [] }))
+    const argv = [compiler, ...args]
+    const where = namesRelativePath(argv) ? cwd : ''
+    const subject = [toolchain.id, compiler, where, invocation.specs?.state, ...args].join('\0')
+    const seen = getOrInsert(this.#observations, subject, () => ({ harmless: new Map(), suspects: [] }))
     const variables = comparedVariables(Variables.unnoted(call.env))
     const counted = variables.map((variable) => (isIgnored(variable, seen) ? variable[0] : variable.join('=')))
     // Environments that name the same paths lead the driver to the same files, so they share one confirmation.
-    const key = [
-      query,
-      ...counted.filter((variable) => /[\\/]/.test(variable) && !isPathVariable(variable)).sort(),
-    ].join('\0')
-    const ask = () =>
-      this.#answerChecks.ask({ ...call, key, processes: this.#drivers.processes }, async (observed) => {
-        const effect = await this.#compare(observed, call, args, variables, seen.suspects)
+    const paths = () => counted.filter((variable) => /[\\/]/.test(variable) && !isPathVariable(variable)).sort()
+    const query: Query<Comparison> = {
+      kind: 'environment',
+      inputs: [toolchain.id, invocation.specs?.state, counted],
+      dependsOn: 'installation',
+      argv,
+      cwd,
+      parse: async (run) => {
+        const runDriver = drivers.runner(call, run)
+        const runWith = (some: readonly Variable[]) => runDriver(args, Object.fromEntries(some))
+        const last = queries.last(query)
+        const [own, earlier] = await Promise.all([runWith(variables), last ? undefined : drivers.run(call, { args })])
+        if (own === undefined) return { effect: { variables: {} } }
+        const commands = sha256(textOf(own, own.commands))
+        if (last?.commands === commands && hasAnswered(last)) return last
+        const effect = areAlike(own, earlier) ? undefined : await explain(own, runWith, variables, seen.suspects)
         observe(seen, variables, effect)
-        return effect
-      })
-    // An effect may also depend on the files that a variable leads to.
-    const isValid = ({ answer: effect, check }: CheckedAnswer<Effect>, ageMs: number) =>
-      (effect === undefined || (ageMs < QUERY_RETRY_MS && isFound(effect))) && check.holds(call)
-    const noted = ({ answer: effect, check }: CheckedAnswer<Effect>) => {
-      const dependencies = noting()
-      if (effect !== undefined) dependencies?.addObstacle('the effect of the environment expires')
-      // A record serves another environment only if the record's own checks cover what that leads the driver to.
-      dependencies?.harmlessEnvironment.queries.push(query, check.digest)
-      if (dependencies !== undefined) for (const name of check.programs) directoriesWith(name, call.env, call.cwd)
-      for (const [at, [name]] of variables.entries())
-        if (counted[at] !== name) dependencies?.harmlessEnvironment.variables.add(name)
-      return effect
+        return { effect, commands, exitCode: own.exitCode }
+      },
+      holds: hasAnswered,
+      confirmed: (answer) => [subject, paths(), answer],
     }
-    const effect = this.#effects.get(sha256([query, '', ...counted].join('\0')), ask, isValid)
-    return effect instanceof Promise ? effect.then(noted) : noted(effect)
-  }
-
-  async #compare(
-    observed: ToolchainProcesses,
-    call: DriverCall,
-    args: readonly string[],
-    variables: readonly Variable[],
-    suspects: readonly string[],
-  ): Promise<Effect> {
-    const runWith = (some: readonly Variable[], processes?: ToolchainProcesses) =>
-      this.#drivers.runAgain(call, { args, variables: Object.fromEntries(some) }, processes)
-    const [own, earlier] = await Promise.all([runWith(variables, observed), this.#drivers.run(call, { args })])
-    if (own === undefined) return { variables: {} }
-    if (areAlike(own, earlier)) return undefined
-    // The machine may have changed since the cached run.
-    const plain = await runWith([])
-    if (plain === undefined) return { variables: {} }
-    if (areAlike(own, plain)) return undefined
-
-    const suffice = async (some: readonly Variable[]) => areAlike(own, await runWith(some))
-    const suspected = variables.filter(([name]) => suspects.includes(name))
-    const candidates = suspected.length > 0 && (await suffice(suspected)) ? suspected : variables
-    const needed = Object.fromEntries(await bisect([], candidates, suffice))
-    const [mine, theirs] = [withoutDirectories(own), withoutDirectories(plain)]
-    if (mine.rest !== theirs.rest || !mine.isAbsolute) return { variables: needed }
-    return { variables: needed, facts: [`from the environment: ${JSON.stringify(mine.args)}`] }
+    const { answer, check } = await queries.askWithCheck(query, call)
+    const dependencies = noting()
+    if (answer.effect !== undefined) dependencies?.addObstacle('its environment has an effect')
+    // A record serves another environment only if the record's own checks cover what that leads the driver to.
+    dependencies?.harmlessEnvironment.queries.push(subject, check.digest)
+    if (dependencies !== undefined) for (const name of check.programs) directoriesWith(name, call.env, cwd)
+    for (const [at, [name]] of variables.entries())
+      if (counted[at] !== name) dependencies?.harmlessEnvironment.variables.add(name)
+    // The dry run bypasses a wrapper, so it does not show what that adds.
+    const confirmsOthers = !check.isObserved && answer.exitCode === 0 && isNameOf(compiler, toolchain.driver)
+    return { effect: answer.effect, confirmedBy: confirmsOthers ? answer.commands : undefined }
   }
 }
 
-function isFound({ variables }: NonNullable<Effect>): boolean {
-  return Object.keys(variables).length > 0
+/** Finds the variables that make the driver's commands differ from those under a worker's environment. */
+async function explain(
+  own: DriverRun,
+  runWith: (some: readonly Variable[]) => Promise<DriverRun | undefined>,
+  variables: readonly Variable[],
+  suspects: readonly string[],
+): Promise<Effect> {
+  // The machine may have changed since the cached run.
+  const plain = await runWith([])
+  if (plain === undefined) return { variables: {} }
+  if (areAlike(own, plain)) return undefined
+
+  const suffice = async (some: readonly Variable[]) => areAlike(own, await runWith(some))
+  const suspected = variables.filter(([name]) => suspects.includes(name))
+  const candidates = suspected.length > 0 && (await suffice(suspected)) ? suspected : variables
+  const needed = Object.fromEntries(await bisect([], candidates, suffice))
+  const [mine, theirs] = [withoutDirectories(own), withoutDirectories(plain)]
+  if (mine.rest !== theirs.rest || !mine.isAbsolute) return { variables: needed }
+  return { variables: needed, facts: [`from the environment: ${JSON.stringify(mine.args)}`] }
+}
+
+function hasAnswered({ effect }: Pick<Comparison, 'effect'>): boolean {
+  return effect === undefined || Object.keys(effect.variables).length > 0
 }
 
 /** The options that may decide which variables a driver reads. `native` is left out: cores of one processor can differ. */
@@ -166,7 +172,7 @@ function isIgnored([name, value]: Variable, { harmless }: Observations): boolean
 }
 
 function observe(seen: Observations, variables: readonly Variable[], effect: Effect): void {
-  if (effect !== undefined && !isFound(effect)) return
+  if (!hasAnswered({ effect })) return
   if (effect !== undefined) seen.suspects = Object.keys(effect.variables)
   if (seen.harmless.size > OBSERVED_VARIABLES_MAX) seen.harmless.clear()
   for (const [name, value] of variables) {
@@ -202,7 +208,7 @@ function textOf({ exitCode, diagnostics }: DriverRun, commands: DriverRun['comma
   ])
 }
 
-/** How gcc and clang name the files between their stages. `driverCommands` has already cut the name of an assembly file. */
+/** How gcc and clang name the files between their stages. `Drivers` has already cut the name of an assembly file. */
 const TEMPORARY = /(?:^|[\\/])(?:\.s|(?:cc\w{6}|-+[0-9a-f]{6})\.\w+)$/
 
 /** Splits off the arguments that say where headers are, and which version of MSVC they belong to. */

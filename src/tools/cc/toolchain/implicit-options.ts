@@ -1,4 +1,5 @@
 import { isAbsolute } from 'node:path'
+import type { Clock } from '../../../base/clock.ts'
 import { oncePerObject } from '../../../base/collections/memoize.ts'
 import { isAppleTarget, targetOf } from '../calls/call-target.ts'
 import type { CompileInvocation, Invocation } from '../calls/invocation.ts'
@@ -6,7 +7,6 @@ import { recordsCommandLine } from '../calls/recorded-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { SELECTED_SPECS } from '../cause-advice.ts'
 import { FAMILIES } from '../families/families.ts'
-import type { AnswerUse } from './answer-checks.ts'
 import { type OptionsCall, type OptionsComponents, withConfigOptions } from './config-options.ts'
 import { NAMES_INPUT } from './driver-decision.ts'
 import { dryRunOf } from './drivers.ts'
@@ -14,7 +14,8 @@ import { EnvironmentEffects, type EnvironmentEffectsComponents } from './environ
 import { withoutIdlePrefixes } from './program-prefixes.ts'
 import { withoutSpecsFiles } from './specs-files.ts'
 
-export type ImplicitOptionsComponents = OptionsComponents & EnvironmentEffectsComponents
+export type ImplicitOptionsComponents = OptionsComponents &
+  EnvironmentEffectsComponents & { readonly clock: Pick<Clock, 'now'> }
 
 /** Accounts for what a driver takes from `-B`, gcc's specs files, clang's configuration files and the environment. */
 export class ImplicitOptions {
@@ -34,13 +35,13 @@ export class ImplicitOptions {
   }
 
   /** The compile with the files that its options make the driver read, and with the effect of its environment. */
-  async withInputs(call: OptionsCall & AnswerUse, given: CompileInvocation): Promise<Invocation> {
+  async withInputs(call: OptionsCall, given: CompileInvocation): Promise<Invocation> {
     const invocation = readsSpecs(call) ? await this.#withSelectedSpecs(call, given) : given
     if (invocation === undefined) return { kind: 'local', reason: 'host-specific', cause: SELECTED_SPECS, light: false }
-    const effect = await this.#effects.of(call, invocation)
-    if (effect === undefined) return invocation
+    const { effect, confirmedBy } = await this.#effects.of(call, invocation)
+    if (effect === undefined) return confirmedBy === undefined ? invocation : { ...invocation, confirmedBy }
     const cause = Object.keys(effect.variables).join(', ')
-    if (effect.facts !== undefined) return { ...invocation, environment: effect }
+    if (effect.facts !== undefined) return { ...invocation, environment: effect, confirmedBy }
     return { kind: 'local', light: false, ...(cause ? { reason: 'environment', cause } : { reason: 'host-specific' }) }
   }
 

@@ -1,4 +1,5 @@
 import { noteUntilRestart } from '../../../inputs/dependencies.ts'
+import type { AnswerUse } from '../../../toolchain/answer-checks.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import type { CompileInvocation, Invocation } from '../calls/invocation.ts'
@@ -6,7 +7,7 @@ import type { FileReader } from '../calls/local-files.ts'
 import { recordsOptions } from '../calls/recorded-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { decidingOptions, dryRunArgs } from './driver-decision.ts'
-import type { DriverRun, Drivers } from './drivers.ts'
+import type { Drivers } from './drivers.ts'
 import { nativeArgs, sameCommands } from './native-args.ts'
 
 export interface NativeCall {
@@ -15,6 +16,7 @@ export interface NativeCall {
   readonly compiler: string
   readonly args: readonly string[]
   readonly cwd: string
+  readonly after?: AnswerUse['after']
 }
 
 export interface NativeTuningComponents {
@@ -25,8 +27,6 @@ export interface NativeTuningComponents {
 /** Replaces `-march=native` and similar options with explicit ones that select this machine's CPU on any machine. */
 export class NativeTuning {
   readonly #components: NativeTuningComponents
-  /** By the dry run with `native`, the one that was found to be the same. */
-  readonly #confirmed = new WeakMap<DriverRun, DriverRun>()
 
   constructor(components: NativeTuningComponents) {
     this.#components = components
@@ -85,29 +85,26 @@ export class NativeTuning {
     if (processors.size < args.filter((arg) => PROCESSOR.test(arg)).length) return undefined
 
     const detecting = [...tuning.flat(), '-###', '-S', '-x', 'c', '/dev/null', '-o', '/dev/null']
-    const detected = await this.#dryRun(call, detecting)
-    const command = detected?.commands.find((each) => each.slice(0, 2).some((arg) => COMPILER_PROPER.test(arg)))
+    noteUntilRestart() // The processor may be another by then.
+    const detected = await this.#components.drivers.run(withoutVariables(call), { args: detecting })
+    const commands = detected?.exitCode === 0 ? detected.commands : []
+    const command = commands.find((each) => each.slice(0, 2).some((arg) => COMPILER_PROPER.test(arg)))
     return { detecting, command }
   }
 
-  async #changesNothing(call: NativeCall, args: readonly string[], replacement: readonly string[]): Promise<boolean> {
-    const [native, explicit] = await Promise.all(
-      [args, replaced(args, replacement)].map((line) => this.#dryRun(call, line)),
-    )
-    // On some targets `-mcpu` is deprecated or ignored, and the replacement would lose the warning about it.
-    if (native === undefined || explicit === undefined || native.diagnostics !== explicit.diagnostics) return false
-    if (this.#confirmed.get(native) === explicit) return true
-    const isSame = sameCommands(call.toolchain.family, native.commands, explicit.commands)
-    if (isSame) this.#confirmed.set(native, explicit)
-    return isSame
+  #changesNothing(call: NativeCall, args: readonly string[], replacement: readonly string[]) {
+    const query = { kind: 'native', inputs: replacement, args }
+    return this.#components.drivers.ask(withoutVariables(call), query, async (native, runAgain) => {
+      const explicit = await runAgain(replaced(args, replacement))
+      // On some targets `-mcpu` is deprecated or ignored, and the replacement would lose the warning about it.
+      if (native.exitCode !== 0 || explicit?.exitCode !== 0 || native.diagnostics !== explicit.diagnostics) return false
+      return sameCommands(call.toolchain.family, native.commands, explicit.commands)
+    })
   }
+}
 
-  async #dryRun(call: NativeCall, args: readonly string[]): Promise<DriverRun | undefined> {
-    const { toolchain, compiler, cwd } = call
-    noteUntilRestart() // The processor may be another by then.
-    const run = await this.#components.drivers.run({ toolchain, compiler, cwd }, { args })
-    return run?.exitCode === 0 ? run : undefined
-  }
+function withoutVariables({ toolchain, compiler, cwd, after }: NativeCall) {
+  return { toolchain, compiler, cwd, after }
 }
 
 /** The replacement goes first, so that the user's other `-m` options override the detected features. */

@@ -1,5 +1,4 @@
 import { delimiter, isAbsolute } from 'node:path'
-import { QUERY_RETRY_MS } from '../../../base/limits/limits.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
 import { findInPath } from '../../../toolchain/toolchain-driver.ts'
@@ -33,15 +32,21 @@ export async function withoutIdlePrefixes(
 
   const folders = pathFolders(env.get('PATH'), cwd)
   const options = invocation.options.flatMap(({ args, stage }) => (stage === 'macro' ? [] : args))
-  const query = { variables: { PATH: folders.join(delimiter) }, state: [cwd, present], freshMs: QUERY_RETRY_MS }
-  const commandsWith = async (more: readonly string[]) => {
-    const run = await drivers.run(call, { ...query, args: dryRunOf([...more, ...options], invocation.language) })
-    return run?.exitCode === 0 ? run.commands : []
-  }
-  const [wanted, actual] = await Promise.all([commandsWith(prefixes.map((prefix) => `-B${prefix}`)), commandsWith([])])
-  const [one, other] = [wanted, actual].map((commands) => JSON.stringify(commands.map((each) => each.slice(1))))
-  const hasSamePrograms = wanted.every(([program = ''], at) => isSameProgram(program, actual[at]?.[0] ?? '', folders))
-  return wanted.length > 0 && one === other && hasSamePrograms ? rest : args
+  const query = {
+    kind: 'prefixes',
+    inputs: present,
+    dependsOn: 'installation',
+    args: dryRunOf([...prefixes.map((prefix) => `-B${prefix}`), ...options], invocation.language),
+    variables: { PATH: folders.join(delimiter) },
+  } as const
+  // The programs with and without the prefixes, if they get the same arguments.
+  const programs = await drivers.ask(call, query, async (wanted, runAgain) => {
+    const actual = await runAgain(dryRunOf(options, invocation.language))
+    if (wanted.exitCode !== 0 || actual?.exitCode !== 0 || wanted.commands.length === 0) return undefined
+    const [one, other] = [wanted, actual].map(({ commands }) => JSON.stringify(commands.map((each) => each.slice(1))))
+    return one === other ? wanted.commands.map(([program], at) => [program, actual.commands[at]?.[0]]) : undefined
+  })
+  return programs?.every(([one = '', other = '']) => isSameProgram(one, other, folders)) ? rest : args
 }
 
 function withoutPrefixes(

@@ -1,12 +1,11 @@
 import { isAbsolute } from 'node:path'
-import { getOrInsert } from '../../../base/collections/memoize.ts'
 import { parseInvocation } from '../calls/parse-invocation.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { isSpecsOption, withoutSpecs } from '../calls/specs-options.ts'
 import type { OptionsCall, OptionsComponents } from './config-options.ts'
 import { type AddedOption, addedOptions, areEquivalentCommands, argsByKind } from './driver-commands.ts'
-import { DRY_RUN_SOURCE, type DriverRun, dryRunOf } from './drivers.ts'
+import { DRY_RUN_SOURCE, type DriverRun, dryRunOf, type RunDriver } from './drivers.ts'
 
 /** The options that replace the specs files, to go before or after all other arguments. */
 interface Replacement {
@@ -30,28 +29,25 @@ export async function withoutSpecsFiles(components: OptionsComponents, call: Opt
   // A link needs the specs files themselves.
   if (invocation.kind === 'local' || invocation.mode === 'link') return args
   const options = invocation.options.flatMap((option) => option.args)
-  const query = { variables: { LIBRARY_PATH: env.get('LIBRARY_PATH') }, state: cwd }
-  const withSpecs = dryRunOf([...names.map((name) => `-specs=${name}`), ...options], invocation.language)
-  const run = await drivers.run(call, { ...query, args: withSpecs })
-  if (run?.exitCode !== 0) return args
-  const ask = async (args: readonly string[]) => {
-    const other = await drivers.runAgain(call, { ...query, args })
-    if (other === undefined) REPLACEMENTS.delete(run)
-    return other?.exitCode === 0 ? other : undefined
+  const query = {
+    kind: 'specs files',
+    inputs: [cwd],
+    args: dryRunOf([...names.map((name) => `-specs=${name}`), ...options], invocation.language),
+    variables: { LIBRARY_PATH: env.get('LIBRARY_PATH') },
   }
-  const plain = await getOrInsert(REPLACEMENTS, run, () => findReplacement(run, options, invocation.language, ask))
+  const plain = await drivers.ask(call, query, (run, runAgain) =>
+    run.exitCode === 0 ? findReplacement(run, options, invocation.language, runAgain) : undefined,
+  )
   return plain === undefined ? args : [...plain.front, ...rest, ...plain.back]
 }
-
-/** Each lasts as long as the run with the specs files is current. */
-const REPLACEMENTS = new WeakMap<DriverRun, Promise<Replacement | undefined>>()
 
 async function findReplacement(
   run: DriverRun,
   options: readonly string[],
   language: string,
-  ask: (args: readonly string[]) => Promise<DriverRun | undefined>,
+  runAgain: RunDriver,
 ): Promise<Replacement | undefined> {
+  const ask = (args: readonly string[]) => runAgain(args).then((other) => (other?.exitCode === 0 ? other : undefined))
   const [without, root] = await Promise.all([ask(dryRunOf(options, language)), ask(['-print-sysroot'])])
   if (without === undefined) return undefined
   const byKind = (command: readonly string[]) => argsByKind(command.map(rooted(root?.stdout.trim() ?? '')))

@@ -1,70 +1,68 @@
 import { isAbsolute } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import type { Slots } from '../../../base/async/slots.ts'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
-import { sha256 } from '../../../base/data/digest.ts'
 import { TOOLCHAIN_ANSWER_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { baseName } from '../../../base/paths/file-name.ts'
 import type { LauncherConnection } from '../../../execution/calls/launcher-connection.ts'
 import { slotFor } from '../../../execution/calls/suspension.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ArchitectureCompiles } from '../calls/architectures.ts'
+import type { CcComponents } from '../components.ts'
 import { type Command, clangCommands } from './driver-commands.ts'
 
-/** Sets of options, one digest each. */
-const CONFIRMED_MAX = 1_024
 const NAMES_OUTPUT: ReadonlySet<string> = new Set(['-o', '-dependency-file'])
 
-/**
- * Asks the driver whether one compile for each architecture does the same as a call, and how it would join their objects.
- * The call itself is shown to the driver every time, because its `lipo` depends on PATH and on several directories.
- */
-export class UniversalCommands {
-  readonly #lightSlots: Pick<Slots, 'acquire'>
-  readonly #confirmed = new AgingMap<string, true>(CONFIRMED_MAX)
+// Asks the driver whether one compile for each architecture does the same as a call, and how it would join their objects.
+// The call itself is shown to the driver every time, because its `lipo` depends on PATH and on several directories.
 
-  constructor({ lightSlots }: { readonly lightSlots: Pick<Slots, 'acquire'> }) {
-    this.#lightSlots = lightSlots
-  }
+/** The command that joins the objects; none for a single one. Undefined if the call has to run as one. */
+export async function confirmSplit(
+  { lightSlots, queries }: CcComponents,
+  launcher: LauncherConnection,
+  toolchain: Pick<Toolchain, 'id'>,
+  split: ArchitectureCompiles,
+): Promise<{ readonly join: Command | undefined } | undefined> {
+  const { compiles, output } = split
+  const commands = await commandsOf(lightSlots, launcher, launcher.hello.args)
+  const isJoined = compiles.length > 1
+  if (commands?.length !== compiles.length + (isJoined ? 1 : 0)) return undefined
+  const [whole, [lipo = '', ...lipoArgs] = []] = [commands.slice(0, compiles.length), commands[compiles.length]]
+  const joining = ['-create', '-output', output]
+  const objects = whole.map((command) => command[command.indexOf('-o') + 1])
+  if (isJoined && !(isAbsolute(lipo) && isDeepStrictEqual(lipoArgs, [...joining, ...objects]))) return undefined
 
-  /** The command that joins the objects; none for a single one. Undefined if the call has to run as one. */
-  async confirm(
-    launcher: LauncherConnection,
-    toolchain: Pick<Toolchain, 'id'>,
-    split: ArchitectureCompiles,
-  ): Promise<{ readonly join: Command | undefined } | undefined> {
-    const { compiles, output } = split
-    const commands = await this.#commands(launcher, launcher.hello.args)
-    const isJoined = compiles.length > 1
-    if (commands?.length !== compiles.length + (isJoined ? 1 : 0)) return undefined
-    const [whole, [lipo = '', ...lipoArgs] = []] = [commands.slice(0, compiles.length), commands[compiles.length]]
-    const joining = ['-create', '-output', output]
-    const objects = whole.map((command) => command[command.indexOf('-o') + 1])
-    if (isJoined && !(isAbsolute(lipo) && isDeepStrictEqual(lipoArgs, [...joining, ...objects]))) return undefined
-
-    const expected = whole.map(comparable)
-    const key = keyOf(toolchain, split, expected)
-    if (!this.#confirmed.get(key)) {
+  const expected = whole.map(comparable)
+  const areAlike = await queries.ask({
+    kind: 'architectures',
+    inputs: [toolchain.id, withoutNames(split, expected)],
+    dependsOn: 'nothing',
+    argv: [],
+    parse: async () => {
       for (const [at, { args }] of compiles.entries()) {
-        const apart = await this.#commands(launcher, args)
-        if (!isDeepStrictEqual(apart?.map(comparable), [expected[at]])) return undefined
+        const apart = await commandsOf(lightSlots, launcher, args)
+        if (!isDeepStrictEqual(apart?.map(comparable), [expected[at]])) return false
       }
-      this.#confirmed.set(key, true)
-    }
-    return { join: isJoined ? [lipo, ...joining, ...compiles.map(({ object }) => object)] : undefined }
-  }
+      return true
+    },
+    holds: (wereAlike) => wereAlike,
+  })
+  if (!areAlike) return undefined
+  return { join: isJoined ? [lipo, ...joining, ...compiles.map(({ object }) => object)] : undefined }
+}
 
-  /** Undefined if the driver has a message of its own, which only the whole call would print as it should. */
-  async #commands(launcher: LauncherConnection, args: readonly string[]): Promise<readonly Command[] | undefined> {
-    const argv = [launcher.hello.compiler, '-###', ...args]
-    const slot = await slotFor(launcher, this.#lightSlots)
-    const child = await launcher
-      .run({ argv, stdout: 'discard', stderr: 'send', maxBytes: TOOLCHAIN_ANSWER_MAX_BYTES })
-      .finally(() => slot.release())
-    if (child?.exitCode !== 0) return undefined
-    const printed = Buffer.from(child.stderr).toString()
-    return /^(?! ").*(?:warning|error|note|remark): /m.test(printed) ? undefined : clangCommands(printed)
-  }
+/** Undefined if the driver has a message of its own, which only the whole call would print as it should. */
+async function commandsOf(
+  lightSlots: CcComponents['lightSlots'],
+  launcher: LauncherConnection,
+  args: readonly string[],
+): Promise<readonly Command[] | undefined> {
+  const argv = [launcher.hello.compiler, '-###', ...args]
+  const slot = await slotFor(launcher, lightSlots)
+  const child = await launcher
+    .run({ argv, stdout: 'discard', stderr: 'send', maxBytes: TOOLCHAIN_ANSWER_MAX_BYTES })
+    .finally(() => slot.release())
+  if (child?.exitCode !== 0) return undefined
+  const printed = Buffer.from(child.stderr).toString()
+  return /^(?! ").*(?:warning|error|note|remark): /m.test(printed) ? undefined : clangCommands(printed)
 }
 
 /** Leaves out the outputs, and puts the SDK last. Its position depends on whether it came from SDKROOT, and has no effect. */
@@ -74,15 +72,10 @@ function comparable(command: Command): Command {
   return [...kept.filter((_, at) => !namesSdk(at)), ...kept.filter((_, at) => namesSdk(at))]
 }
 
-/** Leaves out the names of files, so that the sources of a build share it. */
-function keyOf(
-  toolchain: Pick<Toolchain, 'id'>,
-  { source, output, compiles }: ArchitectureCompiles,
-  expected: readonly Command[],
-): string {
+/** Leaves out the names of files, so that the sources of a build share one answer. */
+function withoutNames({ source, output, compiles }: ArchitectureCompiles, expected: readonly Command[]) {
   const written = compiles.flatMap(({ object, dependencyFile }) => [object, dependencyFile])
   const names = [source, baseName(source), output, ...written]
   const commands = [...expected, ...compiles.map(({ args }) => args)]
-  const general = commands.map((command) => command.map((arg) => (names.includes(arg) ? names.indexOf(arg) : arg)))
-  return sha256(JSON.stringify([toolchain.id, general]))
+  return commands.map((command) => command.map((arg) => (names.includes(arg) ? names.indexOf(arg) : arg)))
 }

@@ -6,13 +6,14 @@ import { checkInBatch, type StatBatch } from '../../../inputs/batch-checks.ts'
 import { unnoted, waitUnnoted } from '../../../inputs/dependencies.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
+import { Queries } from '../../../toolchain/queries.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { listsAllInputs } from '../calls/dependency-options.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import type { ScanThreads } from '../includes/closure-walk.ts'
 import { includeOptions } from '../includes/include-options.ts'
-import { PrecompiledInputs } from '../includes/precompiled-inputs.ts'
+import { precompiledInputs } from '../includes/precompiled-inputs.ts'
 import { type PrecompiledSource, PrecompiledSources } from '../includes/precompiled-sources.ts'
 import { ReportedIncludes } from '../includes/reported-includes.ts'
 import { NOTHING_SAVED, type SavedMemory, type StateToSave } from '../includes/saved-memory.ts'
@@ -20,7 +21,6 @@ import { DIRECTIVES } from '../includes/scan-directives.ts'
 import { type SearchPathAnswer, SearchPaths } from '../includes/search-paths.ts'
 import { LinkClosures } from '../links/link-closure.ts'
 import { linkEnvironment } from '../links/linker-query.ts'
-import type { AnswerChecks } from '../toolchain/answer-checks.ts'
 import { driverState } from '../toolchain/environment-effects.ts'
 import { type FitTree, type Unfit, unfit } from './built-tree.ts'
 import type { ClosureTreesComponents, TreeParts } from './closure-tree.ts'
@@ -34,7 +34,8 @@ export interface TreeBuilderComponents extends ScanThreads {
   readonly table: PathTable
   readonly clock: Clock
   readonly processes: ToolchainProcesses
-  readonly answerChecks?: AnswerChecks
+  /** By default, drivers are not observed. */
+  readonly queries?: Queries
   readonly mayBeShown: ClosureTreesComponents['mayBeShown']
   /** The scan cache that an earlier run saved from `memory()`. */
   readonly saved?: SavedMemory
@@ -125,7 +126,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   readonly #components: TreeBuilderComponents
   readonly #view: PathTable
   readonly #searchPaths: SearchPaths
-  readonly #precompiled: PrecompiledInputs
+  readonly #queries: Queries
   readonly #reportedIncludes: ReportedIncludes
   readonly #links: LinkClosures
   readonly #finder: TreeFinder
@@ -133,12 +134,12 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   readonly #precompiledSources: PrecompiledSources
 
   constructor(components: TreeBuilderComponents, saved = NOTHING_SAVED) {
-    const parts = { ...components, files: components.table }
+    const parts = { ...components, files: components.table, queries: components.queries ?? new Queries(components) }
     this.#components = components
     this.#view = components.table
     this.#view.restore(DIRECTIVES, saved.files)
     this.#searchPaths = new SearchPaths(parts)
-    this.#precompiled = new PrecompiledInputs(parts)
+    this.#queries = parts.queries
     this.#precompiledSources = new PrecompiledSources(parts)
     this.#reportedIncludes = new ReportedIncludes(parts)
     this.#links = new LinkClosures(parts)
@@ -174,6 +175,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
       cwd,
       env,
       pass,
+      confirmedBy: invocation.confirmedBy,
     })
     const built = after(found, (answer) =>
       after(look?.timeSlice?.(), () => this.#build(invocation, context, answer, pass)),
@@ -289,7 +291,8 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
   }
 
   #precompiledInputs({ precompiled, language }: CompileInvocation, { compiler, cwd }: TreeContext, pass: number) {
-    return precompiled.length === 0 ? [] : this.#precompiled.find({ names: precompiled, compiler, language, cwd, pass })
+    const query = { names: precompiled, compiler, language, cwd, pass }
+    return precompiled.length === 0 ? [] : precompiledInputs({ files: this.#view, queries: this.#queries }, query)
   }
 
   #linked(invocation: CompileInvocation, { toolchain, compiler, cwd, env }: TreeContext, pass: number) {

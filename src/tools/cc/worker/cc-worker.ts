@@ -9,12 +9,12 @@ import { isClang } from '../../../scheduler/peers/offered-version.ts'
 import type { ToolWorker, UsableToolchains } from '../../definition.ts'
 import type { WorkerHost } from '../../host.ts'
 import { ToolchainDescriptions } from '../equivalence/toolchain-descriptions.ts'
-import { LtoCompilers } from '../lto/lto-compilers.ts'
+import { ltoCompilerDigest } from '../lto/lto-compilers.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { servesLto } from '../toolchain/shipped-files.ts'
 import { ccRules } from './compile-rules.ts'
 import { EquivalentToolchains } from './equivalent-toolchains.ts'
-import { ProgramCompilers } from './program-compilers.ts'
+import { programCompiler } from './program-compilers.ts'
 import { programRequests } from './program-requests.ts'
 
 /** Serves compiles, also with equivalent toolchains, and the whole programs of `hgbuild --target`. */
@@ -31,8 +31,12 @@ export function ccWorker(host: WorkerHost): ToolWorker {
   host.stops.add(async () => (await programRunner)?.stop())
   host.stops.add(() => equivalents.stop())
   return {
-    rules: ccRules({ ...host, ltoCompilers: new LtoCompilers(host) }),
-    requests: programRequests({ ...host, runner, compilers: new ProgramCompilers(host) }),
+    rules: ccRules({ ...host, ltoCompilers: { digestOf: (toolchain) => ltoCompilerDigest(host, toolchain) } }),
+    requests: programRequests({
+      ...host,
+      runner,
+      compilers: { find: (...wanted) => programCompiler(host, ...wanted) },
+    }),
     equivalentOf: (id) => equivalents.byId(id),
     announce: (usable) => announced(usable, equivalents.offered()),
     start: () => equivalents.start(),

@@ -1,15 +1,13 @@
 import { delimiter } from 'node:path'
 import { asked, PLAIN_FORMAT } from '../../../action/diagnostic-format.ts'
 import type { RunRequest, RunResult } from '../../../action/runner.ts'
-import type { Clock } from '../../../base/clock.ts'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
-import { sha256 } from '../../../base/data/digest.ts'
 import { messageOf } from '../../../base/errors.ts'
 import type { RequestedTree, RunnableToolchain, WorkerRules } from '../../../contract/worker-rules.ts'
 import type { CompileRequest, WorkerRefusal } from '../../../protocols/compile.ts'
 import { OBSERVER_LOG } from '../../../protocols/compile.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
+import type { Queries } from '../../../toolchain/queries.ts'
 import type { AnyToolchain, CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { refusalFor, refused } from '../../../worker/worker-tool.ts'
 import { compilesCxx } from '../calls/call-target.ts'
@@ -36,7 +34,7 @@ import { observedRequests } from './observed-requests.ts'
 import { linkedCompiler, relocatedClang } from './relocated-compiler.ts'
 
 interface CcRulesComponents {
-  readonly clock: Pick<Clock, 'now'>
+  readonly queries: Queries
   readonly ltoCompilers: { digestOf(toolchain: AnyToolchain): Promise<string | undefined> }
   /** The worker's own setting. A client's does not count here. */
   readonly safeOptions?: readonly string[]
@@ -45,7 +43,7 @@ interface CcRulesComponents {
 }
 
 /** How a worker runs gcc and clang for a peer. */
-export function ccRules({ clock, ltoCompilers, safeOptions, observes }: CcRulesComponents): WorkerRules {
+export function ccRules({ queries, ltoCompilers, safeOptions, observes }: CcRulesComponents): WorkerRules {
   const ltoCompilerOf = async ({ toolchain, inventory }: RunnableToolchain) => {
     if (inventory !== undefined) return ltoCompilerIn(inventory)?.digest
     const hasOne = toolchain.family && FAMILIES[toolchain.family].driver.ltoInterface === 'lto-wrapper'
@@ -63,7 +61,7 @@ export function ccRules({ clock, ltoCompilers, safeOptions, observes }: CcRulesC
       const outputs = request.outputs.filter((path) => path !== OBSERVER_LOG)
       return refusalOf({ ...request, outputs }, runnable, tree, OBSERVED_ON_WORKER)
     },
-    run: withGccMarkers(confirmedRuns(clock, observedRequests(clock, compile))),
+    run: withGccMarkers(confirmedRuns(queries, observedRequests(queries, compile))),
     lookup: (request, ...inputs) => (isObserved(request) ? undefined : requestLookup(request, ...inputs)),
     // An SDK is a directory of this machine, which a shipped toolchain cannot see.
     suitsCopy: ({ sdk, args }, inventory) => sdk === undefined && hasCompilerFor(inventory, args),
@@ -175,17 +173,11 @@ function mentionsPipe(stderr: Uint8Array): boolean {
 /** The assembler's name for a pipe (messages.c in binutils). */
 const PIPE_NAME = '{standard input}'
 
-/** What a driver finds on the worker itself is not watched, so a confirmation expires. */
-export const CONFIRMED_MS = 60_000
-/** The sets of options of a few large builds. */
-const CONFIRMATIONS_MAX = 1_024
-
 /**
  * Runs requests, but refuses one for which the driver in the sandbox decides otherwise than the
  * client's. That takes one dry run per set of options.
  */
-function confirmedRuns(clock: Pick<Clock, 'now'>, run: WorkerRules['run']): WorkerRules['run'] {
-  const confirmedUntil = new AgingMap<string, number>(CONFIRMATIONS_MAX / 2)
+function confirmedRuns(queries: Queries, run: WorkerRules['run']): WorkerRules['run'] {
   return async (request, runnable, placed, signal) => {
     const { toolchain, runner } = runnable
     const { decision } = request
@@ -194,15 +186,16 @@ function confirmedRuns(clock: Pick<Clock, 'now'>, run: WorkerRules['run']): Work
     if (args === undefined) throw refused('inexact')
     const { compiler, tree, files } = placed
     const markers = tree && gccMarkers(runnable, tree.folders)
-    const key = sha256(JSON.stringify([decision, args, toolchain.id, toolchain.driver, compiler, runner.view, markers]))
-    if (clock.now() >= (confirmedUntil.get(key) ?? Number.NEGATIVE_INFINITY)) {
+    const parse = async () => {
       // Variables such as CPATH only add directories, and the client leaves them out too.
       const dryRun = { ...request, args, env: [], outputs: [], format: undefined }
-      const inputs = tree ? { compiler, tree, files } : { compiler, files: [] }
-      const { stderr } = await run(dryRun, runnable, inputs, signal)
+      const shown = tree ? { compiler, tree, files } : { compiler, files: [] }
+      const { stderr } = await run(dryRun, runnable, shown, signal)
       if (decisionIn(Buffer.from(stderr).toString()) !== decision) throw refused('inexact')
-      confirmedUntil.set(key, clock.now() + CONFIRMED_MS)
+      return true
     }
+    const inputs = [toolchain.id, toolchain.driver, decision, runner.view, markers]
+    await queries.ask({ kind: 'confirmation', inputs, dependsOn: 'unobservable', argv: [compiler, ...args], parse })
     return run(request, runnable, placed, signal)
   }
 }

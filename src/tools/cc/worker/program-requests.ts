@@ -8,18 +8,19 @@ import type { MeshSession } from '../../../protocols/mesh.ts'
 import { decodeProgramRequest, PROGRAM_PROTOCOL, type ProgramRequest } from '../../../protocols/program.ts'
 import { receiveBytes } from '../../../protocols/transfer.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
-import { readTarget } from '../../../toolchain/targets.ts'
+import { readTarget, type Target } from '../../../toolchain/targets.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { askForContents, split } from '../../../worker/tree-intake.ts'
 import { type RequestHandler, refused, type WorkRequest } from '../../../worker/worker-tool.ts'
 import { isShippedVariable } from '../calls/environment.ts'
 import { readProgramCall } from '../programs/program-call.ts'
-import type { ProgramCompilers } from './program-compilers.ts'
 
 export interface ProgramRequestsComponents {
   /** Its sandbox shows this machine's own headers. Made when the first program is asked for. */
   readonly runner: () => Promise<Pick<CompilerRunner, 'run'>>
-  readonly compilers: Pick<ProgramCompilers, 'find'>
+  readonly compilers: {
+    find(target: Target, tool: string, runner: Pick<CompilerRunner, 'run'>): Promise<Toolchain | undefined>
+  }
   readonly blobs: Pick<BlobStore, 'read' | 'write'>
   /** Memory for the inputs of jobs that wait or run. */
   readonly inputs: ByteBudget

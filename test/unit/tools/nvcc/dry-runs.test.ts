@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { test } from 'node:test'
 import { systemRandom } from '../../../../src/base/random.ts'
 import type { Call } from '../../../../src/execution/calls/call.ts'
+import { Queries } from '../../../../src/toolchain/queries.ts'
 import type { AnyToolchain } from '../../../../src/toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../../src/toolchain/toolchain-process.ts'
-import { AnswerChecks } from '../../../../src/tools/cc/toolchain/answer-checks.ts'
 import { parseNvccCommand } from '../../../../src/tools/nvcc/nvcc-command.ts'
 import { NvccQueries } from '../../../../src/tools/nvcc/nvcc-queries.ts'
 import { agentBench } from '../../agent/agent-rig.ts'
@@ -20,9 +20,12 @@ async function dryRunsOf(line: string, ...calls: readonly Record<string, string>
       return { exitCode: 0, stdout: '80', stderr: '' }
     },
   }
-  const observer = { program: '/absent/observe', logDirectory: tmpdir(), random: systemRandom, table }
-  const answerChecks = new AnswerChecks({ clock, observer })
-  const queries = new NvccQueries({ clock, processes, answerChecks, scratchFolder: tmpdir() })
+  const observer = { directory: '/absent', logDirectory: tmpdir(), random: systemRandom, table }
+  const queries = new NvccQueries({
+    processes,
+    queries: new Queries({ clock, processes, observer }),
+    scratchFolder: tmpdir(),
+  })
   for (const variables of calls) {
     const env = new Map(Object.entries(variables))
     const command = parseNvccCommand(line.split(' '), { env, read: () => undefined })

@@ -4,12 +4,13 @@ import { messageOf } from '../../../../base/errors.ts'
 import type { Logger } from '../../../../base/log.ts'
 import { FORMAT_VERSIONS } from '../../../../base/state/format-versions.ts'
 import { SavedState, type StateFile } from '../../../../base/state/saved-state.ts'
-import { QueryCache } from '../../toolchain/query-cache.ts'
+import type { Queries } from '../../../../toolchain/queries.ts'
 import type { MachOLink } from './mach-o-linkers.ts'
 
 export interface LinkerVerdictsComponents {
   readonly clock: Clock
   readonly log: Logger
+  readonly queries: Queries
   /** Holds the digests of the setups that have passed, one on each line. */
   readonly file: StateFile
   readonly probe: (link: MachOLink) => Promise<string | undefined>
@@ -25,11 +26,9 @@ export class LinkerVerdicts {
   readonly #components: LinkerVerdictsComponents
   readonly #saved: SavedState
   #passed: readonly string[]
-  readonly #probes: QueryCache<boolean>
 
   constructor(components: LinkerVerdictsComponents) {
     this.#components = components
-    this.#probes = new QueryCache(components.clock, VERDICTS_MAX)
     const lines = new TextDecoder().decode(components.file.read()).split('\n')
     this.#passed = lines.filter((line) => /^[\da-f]{64}$/.test(line)).slice(-VERDICTS_MAX)
     this.#saved = new SavedState(components, () => Buffer.from(this.#passed.join('\n')))
@@ -39,8 +38,15 @@ export class LinkerVerdicts {
   of(link: MachOLink): boolean | Promise<boolean> {
     const key = sha256(JSON.stringify([FORMAT_VERSIONS['probed-linkers'], link.setup]))
     if (this.#passed.includes(key)) return true
-    const probe = () => this.#probe(key, link)
-    return this.#probes.get(key, probe, (_, ageMs) => ageMs < RETRY_AFTER_MS)
+    return this.#components.queries.ask({
+      kind: 'linker probe',
+      inputs: [key],
+      dependsOn: 'nothing',
+      argv: [],
+      parse: () => this.#probe(key, link),
+      isFailure: (hasPassed) => !hasPassed,
+      retryMs: RETRY_AFTER_MS,
+    })
   }
 
   async #probe(key: string, link: MachOLink): Promise<boolean> {

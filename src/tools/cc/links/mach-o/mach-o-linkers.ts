@@ -1,10 +1,9 @@
 import { dirname } from 'node:path'
-import { AgingMap } from '../../../../base/collections/aging-map.ts'
 import { sha256 } from '../../../../base/data/digest.ts'
-import { LINKER_ANSWERS_MAX } from '../../../../base/limits/limits.ts'
 import type { PathTable } from '../../../../inputs/path-table.ts'
 import { namesMatching } from '../../../../inputs/variables.ts'
 import { loadedLibraries } from '../../../../toolchain/loaded-libraries.ts'
+import type { Queries } from '../../../../toolchain/queries.ts'
 import type { CompilerStart } from '../../../../toolchain/registry-entries.ts'
 import type { ToolchainProcesses } from '../../../../toolchain/toolchain-process.ts'
 import { xcodeChoice } from '../../toolchain/xcode-choice.ts'
@@ -55,9 +54,10 @@ const CHOOSES_BY_NEXT = /^(?:-target|-arch|-isysroot|--sysroot)$/
 export class MachOLinkers {
   readonly #table: PathTable
   readonly #processes: ToolchainProcesses
-  readonly #facts = new AgingMap<string, LinkerFacts | 'unknown'>(LINKER_ANSWERS_MAX / 2)
+  readonly #queries: Queries
 
-  constructor({ table, processes }: { readonly table: PathTable; readonly processes: ToolchainProcesses }) {
+  constructor({ table, processes, queries }: { table: PathTable; processes: ToolchainProcesses; queries: Queries }) {
+    this.#queries = queries
     this.#table = table
     this.#processes = processes
   }
@@ -89,22 +89,17 @@ export class MachOLinkers {
   async #factsOf(linker: string): Promise<LinkerFacts | 'unknown'> {
     // Apple's /usr/bin/ld starts the linker of the selected Xcode.
     const selectable = xcodeChoice(linker).map((clang) => `${dirname(clang)}/ld`)
-    const key = JSON.stringify([linker, ...selectable].map((each) => this.#stamp(each)))
-    const cached = this.#facts.get(key)
-    if (cached !== undefined) return cached
-    const bytes = this.#table.read(linker) ?? Buffer.alloc(0)
-    const isScript = bytes.toString('latin1', 0, 2) === '#!'
-    let facts: LinkerFacts | 'unknown' = 'unknown'
-    if (!isScript && (selectable.length > 0 || bytes.includes(DEPENDENCY_INFO_OPTION.slice(1)))) {
+    const linkers = [linker, ...selectable]
+    const parse = async () => {
+      const bytes = this.#table.read(linker) ?? Buffer.alloc(0)
+      const isScript = bytes.toString('latin1', 0, 2) === '#!'
+      if (isScript || (selectable.length === 0 && !bytes.includes(DEPENDENCY_INFO_OPTION.slice(1)))) return 'unknown'
       const { libraries } = await loadedLibraries({ processes: this.#processes, temporaryFolder: '/' }, linker)
-      const programs = [
-        ...[linker, ...selectable].flatMap((each) => [each, ...companionsOf(this.#table, each)]),
-        ...libraries,
-      ]
-      facts = { programs, colours: bytes.includes(LLD_SIGNATURE) }
+      const programs = [...linkers.flatMap((each) => [each, ...companionsOf(this.#table, each)]), ...libraries]
+      return { programs, colours: bytes.includes(LLD_SIGNATURE) }
     }
-    this.#facts.set(key, facts)
-    return facts
+    const inputs = linkers.map((each) => this.#stamp(each))
+    return this.#queries.ask({ kind: 'Mach-O linker', inputs, dependsOn: 'nothing', argv: [linker], parse })
   }
 
   #stamp(path: string): readonly unknown[] {

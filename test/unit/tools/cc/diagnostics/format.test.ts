@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { asked, formatName, PLAIN_FORMAT } from '../../../../../src/action/diagnostic-format.ts'
 import { sha256 } from '../../../../../src/base/data/digest.ts'
+import { Queries } from '../../../../../src/toolchain/queries.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import {
   type Audience,
@@ -9,7 +10,7 @@ import {
   isDiagnosticsFormat,
   withoutRecordedOptions,
 } from '../../../../../src/tools/cc/diagnostics/choose-format.ts'
-import { DiagnosticsProbe } from '../../../../../src/tools/cc/diagnostics/diagnostics-probe.ts'
+import { knownColours, probeColours } from '../../../../../src/tools/cc/diagnostics/diagnostics-probe.ts'
 import { isEnglishLocale, localeByName } from '../../../../../src/tools/cc/diagnostics/message-locale.ts'
 
 const GCC = { family: 'gcc', version: 'gcc 12.2.0' } as const
@@ -40,20 +41,20 @@ test('clang has a diagnostics format at every terminal, so that its results are 
 })
 
 test('at an unusual terminal clang is asked once whether it uses colours, and its answer counts', async () => {
-  const diagnosticsProbe = new DiagnosticsProbe({ clock: { now: () => 0 } })
+  const queries = new Queries({ clock: { now: () => 0, wallTime: () => 0 } })
   const toolchain = { ...CLANG, id: sha256('clang') as ToolchainId, target: 'x86_64-linux-gnu', driver: '/bin/clang' }
   const env = new Map([['TERM', 'alacritty']])
-  assert.equal(diagnosticsProbe.colours(toolchain, env), false)
-  assert.equal(await diagnosticsProbe.askColours(toolchain, env, async () => undefined), undefined)
+  assert.equal(knownColours(queries, toolchain, env), false)
+  assert.equal(await probeColours(queries, toolchain, env, async () => undefined), undefined)
   const logged = '[Logging clang options]\n "/bin/clang" "-cc1" "-fcolor-diagnostics" "-x" "c" "/dev/null"\n'
-  assert.equal(await diagnosticsProbe.askColours(toolchain, env, async () => logged), true)
-  assert.equal(await diagnosticsProbe.askColours(toolchain, env, () => assert.fail('asked again')), true)
+  assert.equal(await probeColours(queries, toolchain, env, async () => logged), true)
+  assert.equal(await probeColours(queries, toolchain, env, () => assert.fail('asked again')), true)
   const audience = {
     toolchain,
     args: [],
     env,
     stderrIsTerminal: true,
-    colours: diagnosticsProbe.colours(toolchain, env),
+    colours: knownColours(queries, toolchain, env),
   }
   assert.deepEqual(diagnosticsFormatFor(audience, 'utf8')?.args, ['-fcolor-diagnostics'])
 })

@@ -4,6 +4,7 @@ import { Slots } from '../../../../../src/base/async/slots.ts'
 import { nextTurn } from '../../../../../src/base/clock.ts'
 import { silentLog } from '../../../../../src/base/log.ts'
 import { ownBuffers } from '../../../../../src/node/machine/spare-memory.ts'
+import { Queries } from '../../../../../src/toolchain/queries.ts'
 import { switchesPreprocessorWarnings } from '../../../../../src/tools/cc/grouped/diagnostic-pragmas.ts'
 import { GroupOutput } from '../../../../../src/tools/cc/grouped/group-output.ts'
 import { GroupVerdicts } from '../../../../../src/tools/cc/grouped/group-verdicts.ts'
@@ -54,6 +55,7 @@ test('each text arrives when it is complete, and a source that the build asks fo
     inGroup: (source) => (source === 'c' ? { diagnostics: 'warning\n' } : {}),
   })
   const groups = new PreprocessorGroups({
+    queries: new Queries({ clock }),
     clock,
     log: silentLog,
     random: new SimRandom(1),
@@ -84,6 +86,7 @@ test('a text is not kept in memory until the build asks for its source', async (
   const clock = new SimClock()
   const runInNode = fakePreprocessor({ work: () => clock.sleep(10).then(() => 1) })
   const groups = new PreprocessorGroups({
+    queries: new Queries({ clock }),
     clock,
     log: silentLog,
     random: new SimRandom(1),

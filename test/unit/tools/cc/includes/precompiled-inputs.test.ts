@@ -2,8 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { QUERY_RETRY_MS } from '../../../../../src/base/limits/limits.ts'
 import { PathTable } from '../../../../../src/inputs/path-table.ts'
+import { Queries } from '../../../../../src/toolchain/queries.ts'
 import type { Answer } from '../../../../../src/toolchain/toolchain-process.ts'
-import { PrecompiledInputs } from '../../../../../src/tools/cc/includes/precompiled-inputs.ts'
+import { precompiledInputs } from '../../../../../src/tools/cc/includes/precompiled-inputs.ts'
 import { MemoryFiles } from '../../../base/memory-files.ts'
 
 const TOLD = 'x: /ws/pre.h "/ws/odd $name.h" \\\n  /usr/include/stdio.h /dev/null\n'
@@ -23,11 +24,11 @@ function bench(clang: { answer: Answer | undefined } = { answer: GOOD }) {
   }
   const clock = { now: () => files.now, wallTime: () => files.now, sleep: async () => {} }
   const view = new PathTable({ files, clock })
-  const inputs = new PrecompiledInputs({ clock, files: view, processes: { ask } })
+  const components = { files: view, queries: new Queries({ clock, processes: { ask } }) }
   let pass = 0
   const find = (...names: readonly string[]) => {
     pass += 1
-    return inputs.find({ names, compiler: '/usr/bin/clang', language: 'c', cwd: '/ws', pass })
+    return precompiledInputs(components, { names, compiler: '/usr/bin/clang', language: 'c', cwd: '/ws', pass })
   }
   return { files, questions, find }
 }

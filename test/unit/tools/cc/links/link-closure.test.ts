@@ -3,6 +3,7 @@ import { describe, test } from 'node:test'
 import type { Clock } from '../../../../../src/base/clock.ts'
 import { sha256 } from '../../../../../src/base/data/digest.ts'
 import { PathTable } from '../../../../../src/inputs/path-table.ts'
+import { Queries } from '../../../../../src/toolchain/queries.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { type LinkClosure, LinkClosures } from '../../../../../src/tools/cc/links/link-closure.ts'
 import { MemoryFiles } from '../../../base/memory-files.ts'
@@ -61,7 +62,8 @@ function bench(more: Readonly<Record<string, string | Uint8Array>> = {}) {
     return { exitCode: 0, stdout, stderr }
   }
   const files = new PathTable({ files: disk, clock })
-  const closures = new LinkClosures({ files, processes: { ask }, clock })
+  const processes = { ask }
+  const closures = new LinkClosures({ files, processes, clock, queries: new Queries({ clock, processes }) })
   let pass = 0
   const find = async (args: readonly string[], env: ReadonlyMap<string, string> = new Map()) => {
     pass += 1

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Command, clangCommands, driverCommands } from '../../../../../src/tools/cc/toolchain/driver-commands.ts'
 
 const SEEDED = { seed: 1, numRuns: 500 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../../../src/base/data/digest.ts'
 import { HARMLESS_VALUES_MAX } from '../../../../../src/base/limits/limits.ts'
+import { Queries } from '../../../../../src/toolchain/queries.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../../../src/toolchain/toolchain-process.ts'
 import { parseInvocation } from '../../../../../src/tools/cc/calls/parse-invocation.ts'
@@ -26,7 +27,8 @@ function driver(added: (env: Variables) => string | false | undefined) {
     },
   }
   const clock = { now: () => 0, wallTime: () => 0 }
-  const options = new ImplicitOptions({ clock, files: FILES, drivers: new Drivers({ clock, processes }) })
+  const queries = new Queries({ clock, processes })
+  const options = new ImplicitOptions({ clock, queries, files: FILES, drivers: new Drivers({ clock, queries }) })
   /** The facts of the compile's key, or why it runs untouched. */
   const compile = async (variables: Variables, cwd = '/work', ...more: readonly string[]) => {
     const env = new Map(Object.entries({ ...variables, ...UNRELATED }))

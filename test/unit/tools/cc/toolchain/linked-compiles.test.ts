@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sha256 } from '../../../../../src/base/data/digest.ts'
+import { Queries } from '../../../../../src/toolchain/queries.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
-import { LinkedCompiles } from '../../../../../src/tools/cc/toolchain/linked-compiles.ts'
+import { addedFlags } from '../../../../../src/tools/cc/toolchain/linked-compiles.ts'
 
 /** A driver that prints its commands like g++, and gives the compiler `whenLinking` if the call links. */
 function driver(whenLinking: string) {
@@ -15,9 +16,9 @@ function driver(whenLinking: string) {
     const stderr = ['Target: x86_64', compile, ` as -o ${questions}.o ${assembly}`, links ? ' /gcc/collect2' : '']
     return { exitCode: 0, stdout: '', stderr: stderr.join('\n') }
   }
-  const linked = new LinkedCompiles({ clock: { now: () => 0 }, processes: { ask } })
+  const queries = new Queries({ clock: { now: () => 0, wallTime: () => 0 }, processes: { ask } })
   const added = (source: string) =>
-    linked.addedFlags({
+    addedFlags(queries, {
       toolchain: { id: sha256('g++') as ToolchainId },
       compiler: 'g++',
       args: ['-fPIC', source, '-o', `${source}.out`],

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { QUERY_RETRY_MS } from '../../../../../src/base/limits/limits.ts'
+import { Queries } from '../../../../../src/toolchain/queries.ts'
 import type { CompilerFamily, ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { Drivers } from '../../../../../src/tools/cc/toolchain/drivers.ts'
 import { NativeTuning } from '../../../../../src/tools/cc/toolchain/native-tuning.ts'
@@ -113,8 +114,9 @@ describe('tuning for this processor', () => {
 function bench(family: CompilerFamily, native: string, concrete: string | ((argv: readonly string[]) => string)) {
   const asked: (readonly string[])[] = []
   const machine = { now: 0, isBusy: false }
-  const drivers = new Drivers({
-    clock: { now: () => machine.now, wallTime: () => 0 },
+  const clock = { now: () => machine.now, wallTime: () => 0 }
+  const queries = new Queries({
+    clock,
     processes: {
       ask: async (argv) => {
         asked.push(argv)
@@ -126,7 +128,7 @@ function bench(family: CompilerFamily, native: string, concrete: string | ((argv
     },
   })
   const files = { read: (path: string) => Buffer.from(path === '/w/debug' ? '-g' : '-march=core2') }
-  const tuning = new NativeTuning({ drivers, files })
+  const tuning = new NativeTuning({ drivers: new Drivers({ clock, queries }), files })
   const toolchain = { id: '1'.repeat(64) as ToolchainId, family, driver: '/usr/bin/cc' }
   const call = { toolchain, compiler: '/usr/bin/cc', cwd: '/w' }
   return { asked, machine, concrete: async (...args: string[]) => tuning.concrete({ ...call, args }) }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, beforeEach, test } from 'node:test'
 import type { Sha256Hex } from '../../../../../src/base/data/digest.ts'
+import { Queries } from '../../../../../src/toolchain/queries.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../../../src/toolchain/toolchain-process.ts'
 import { Drivers } from '../../../../../src/tools/cc/toolchain/drivers.ts'
@@ -46,7 +47,8 @@ const processes: ToolchainProcesses = {
 }
 
 function driver() {
-  const drivers = new Drivers({ clock: { now: () => 0, wallTime: () => Number.MAX_SAFE_INTEGER }, processes })
+  const clock = { now: () => 0, wallTime: () => Number.MAX_SAFE_INTEGER }
+  const drivers = new Drivers({ clock, queries: new Queries({ clock, processes }) })
   const toolchain = { id: ID, driver: '/bin/gcc', target: 'arm-none-eabi' }
   return async (...args: readonly string[]) => {
     const call = { family: 'gcc', toolchain, compiler: '/bin/gcc', tool: 'gcc', cwd: '/ws' } as const

@@ -2,10 +2,12 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { RunRequest } from '../../../../../src/action/runner.ts'
 import { sha256 } from '../../../../../src/base/data/digest.ts'
+import { QUERY_RETRY_MS } from '../../../../../src/base/limits/limits.ts'
 import type { RunnableToolchain } from '../../../../../src/contract/worker-rules.ts'
+import { Queries } from '../../../../../src/toolchain/queries.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { decisionIn } from '../../../../../src/tools/cc/toolchain/driver-decision.ts'
-import { CONFIRMED_MS, ccRules } from '../../../../../src/tools/cc/worker/compile-rules.ts'
+import { ccRules } from '../../../../../src/tools/cc/worker/compile-rules.ts'
 
 const ON_CLIENT =
   ' "/opt/clang" "-cc1" "-isysroot" "pi" "-internal-isystem" "pi/include" "-target-feature" "+outline-atomics"'
@@ -24,7 +26,7 @@ test('sources that differ only in macros, directories, warnings and outputs shar
 test('a driver that has come to decide otherwise compiles nothing', async () => {
   const { compile, runs, machine } = worker()
   await compile('-c a.c')
-  Object.assign(machine, { now: CONFIRMED_MS, printed: ' "/usr/bin/clang" "-cc1"' })
+  Object.assign(machine, { now: QUERY_RETRY_MS, printed: ' "/usr/bin/clang" "-cc1"' })
   await assert.rejects(compile('-c a.c'), /refused: inexact/)
   assert.deepEqual(runs, ['dry run', 'compile', 'dry run'])
 })
@@ -56,7 +58,7 @@ function worker() {
     ended: async () => true,
   }
   const confirmed = ccRules({
-    clock: { now: () => machine.now },
+    queries: new Queries({ clock: { now: () => machine.now, wallTime: () => 0 } }),
     ltoCompilers: { digestOf: async () => undefined },
   }).run
   const input = { kind: 'text', path: 'a.c', bytes: 0, sentBytes: 0 } as const

@@ -4,6 +4,7 @@ import { describe, test } from 'node:test'
 import { systemClock } from '../../../../../../src/base/clock.ts'
 import { PathTable } from '../../../../../../src/inputs/path-table.ts'
 import { readArchive } from '../../../../../../src/toolchain/formats/archive.ts'
+import { Queries } from '../../../../../../src/toolchain/queries.ts'
 import { hasHiddenInputs } from '../../../../../../src/tools/cc/links/hidden-inputs.ts'
 import { objectTimes, withObjectTimes, withoutUuid } from '../../../../../../src/tools/cc/links/mach-o/debug-map.ts'
 import { parseDependencyInfo } from '../../../../../../src/tools/cc/links/mach-o/dependency-info.ts'
@@ -95,6 +96,7 @@ describe("a Mach-O linker's command", () => {
     const linkers = new MachOLinkers({
       table: new PathTable({ files, clock: systemClock }),
       processes: { ask: async () => undefined },
+      queries: new Queries({ clock: systemClock }),
     })
     for (const name of ['LD_TRACE_FILE', 'RC_UUID_SALT']) {
       const query = { compiler: 'cc', args: [], cwd: '/', env: new Map([[name, '1']]) }
@@ -209,6 +211,7 @@ test('a linker is probed once; a pass outlasts the node, and a failure an hour',
   const probed: string[] = []
   const start = () =>
     new LinkerVerdicts({
+      queries: new Queries({ clock }),
       clock,
       log: { debug() {}, info() {}, warn() {} },
       file: { read: () => saved.at(-1), write: async (bytes) => void saved.push(bytes) },

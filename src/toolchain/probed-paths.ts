@@ -1,15 +1,14 @@
 import { posix } from 'node:path'
-import { isUnchangedSince, TIMESTAMP_GRANULE_MS } from '../../../base/files/settled.ts'
-import { type FileStat, isSameFile } from '../../../base/files/sync-files.ts'
-import { folderOf } from '../../../base/paths/file-name.ts'
-import type { Observation } from '../../../inputs/dependencies.ts'
-import type { PathTable } from '../../../inputs/path-table.ts'
-import type { Reads } from '../../../inputs/reads.ts'
-import type { Access } from '../../../observer/observer-log.ts'
-import { plainPath } from '../../../toolchain/call-path.ts'
-import { isScratchPath } from '../../../toolchain/scratch-folder.ts'
-import type { QueryInit } from '../../../toolchain/toolchain-process.ts'
-import { foldersAround } from '../includes/search-path-dependencies.ts'
+import { isUnchangedSince, TIMESTAMP_GRANULE_MS } from '../base/files/settled.ts'
+import { type FileStat, isSameFile } from '../base/files/sync-files.ts'
+import { folderOf } from '../base/paths/file-name.ts'
+import type { Observation } from '../inputs/dependencies.ts'
+import type { PathTable } from '../inputs/path-table.ts'
+import type { Reads } from '../inputs/reads.ts'
+import type { Access } from '../observer/observer-log.ts'
+import { plainPath } from './call-path.ts'
+import { isScratchPath } from './scratch-folder.ts'
+import type { QueryInit } from './toolchain-process.ts'
 
 /** What a driver found at one path while it answered a query. */
 export type ProbedPath = Extract<Observation, { kind: 'type' | 'stat' | 'real-path' }>
@@ -102,4 +101,16 @@ export function isAsProbed(table: PathTable, probed: ProbedPath, pass: number): 
   if (kind === 'type') return table.lookup(path, pass).state === probed.found
   const stat = table.stat(path)
   return typeof stat === 'object' && isSameFile(stat, probed.stat)
+}
+
+/** Returns the paths and all their ancestor directories. */
+export function foldersAround(paths: readonly string[]): ReadonlySet<string> {
+  const around = new Set<string>()
+  for (let path of paths) {
+    while (path !== '' && !around.has(path)) {
+      around.add(path)
+      path = path.includes('/') ? folderOf(path) : ''
+    }
+  }
+  return around
 }

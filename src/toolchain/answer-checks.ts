@@ -1,24 +1,25 @@
 import { unlink } from 'node:fs'
 import { join } from 'node:path'
-import type { Clock } from '../../../base/clock.ts'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
-import { getOrInsert } from '../../../base/collections/memoize.ts'
-import { sha256 } from '../../../base/data/digest.ts'
-import { ANSWER_IN_BUILD_MS, ANSWER_OUTSIDE_BUILD_MS } from '../../../base/launcher/record-constants.ts'
-import type { Random } from '../../../base/random.ts'
-import { noting, unnoted } from '../../../inputs/dependencies.ts'
-import type { NodeState } from '../../../inputs/node-state.ts'
-import type { PathTable } from '../../../inputs/path-table.ts'
-import { disk } from '../../../inputs/reads.ts'
-import { type Access, parseLog } from '../../../observer/observer-log.ts'
-import type { QueryInit, ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import type { Clock } from '../base/clock.ts'
+import { AgingMap } from '../base/collections/aging-map.ts'
+import { getOrInsert } from '../base/collections/memoize.ts'
+import { sha256 } from '../base/data/digest.ts'
+import { ANSWER_IN_BUILD_MS, ANSWER_OUTSIDE_BUILD_MS } from '../base/launcher/record-constants.ts'
+import type { Random } from '../base/random.ts'
+import { noting, unnoted } from '../inputs/dependencies.ts'
+import type { NodeState } from '../inputs/node-state.ts'
+import type { PathTable } from '../inputs/path-table.ts'
+import { disk } from '../inputs/reads.ts'
+import { type Access, parseLog } from '../observer/observer-log.ts'
 import { installationAccesses, isAsProbed, probedPaths, searchesOfPath } from './probed-paths.ts'
+import type { QueryInit, ToolchainProcesses } from './toolchain-process.ts'
 
 // A driver looks around its machine before it answers: for other versions of gcc, for C++ libraries, for SDKs. It does not
 // say where it has looked, so its answer can be outdated although the compiler itself is unchanged.
 //
 // Where the observer works, the query runs under it, and the answer holds while the probed paths are unchanged. Elsewhere,
-// the driver is asked again in each build. Either way, the check becomes part of every call record that rests on the answer.
+// each build has the driver confirm the answer, or another one that would change with it. Either way, the check becomes
+// part of every call record that rests on the answer.
 
 export interface AnswerChecksComponents {
   readonly clock: Pick<Clock, 'now' | 'wallTime'>
@@ -27,7 +28,7 @@ export interface AnswerChecksComponents {
 }
 
 interface QueryObserver {
-  readonly program: string
+  readonly directory: string
   readonly logDirectory: string
   readonly random: Random
   readonly table: PathTable
@@ -35,10 +36,12 @@ interface QueryObserver {
 
 /** The call that is about to use an answer. */
 export interface AnswerUse {
-  readonly env: ReadonlyMap<string, string>
+  readonly env?: ReadonlyMap<string, string> | undefined
   /** The check of the file system that counts. By default, any that began after `after` on the monotonic clock. */
   readonly pass?: number
   readonly after?: number | undefined
+  /** The digest of an answer that this call has confirmed and noted, and that would change with the one it asks for. */
+  readonly confirmedBy?: string | undefined
 }
 
 export interface AnswerCheck {
@@ -51,15 +54,10 @@ export interface AnswerCheck {
   holds(use: AnswerUse): boolean
 }
 
-export interface CheckedAnswer<T> {
-  readonly answer: T
-  readonly check: AnswerCheck
-}
-
 const BUILDS_MAX = 256
-const NEVER_HOLDS: AnswerCheck = { isObserved: true, digest: '', programs: [], holds: () => false }
+export const NO_CHECK: AnswerCheck = { isObserved: false, digest: '', programs: [], holds: () => true }
 
-/** Runs queries whose answers depend on what else is installed, and tells for how long each answer holds. */
+/** Observes queries, and tells for how long each answer holds. */
 export class AnswerChecks {
   readonly #components: AnswerChecksComponents
   #queryCount = 0
@@ -70,49 +68,49 @@ export class AnswerChecks {
     this.#components = components
   }
 
-  /**
-   * `query` must return plain data, and `key` identifies it. It runs all its programs through the processes that it is given,
-   * or none: then it is asked again in each build.
-   */
-  async ask<T>(
-    { key, processes, ...use }: AnswerUse & { readonly key: string; readonly processes: ToolchainProcesses },
-    query: (processes: ToolchainProcesses) => Promise<T>,
-  ): Promise<CheckedAnswer<T>> {
+  /** Begins a query. Once its programs have run, `byPaths` gives its check, unless one of them could not be observed. */
+  begin(use: AnswerUse) {
     const began = this.#components.clock.wallTime()
     this.#queriesBefore(buildOf(use))
     const number = ++this.#queryCount
     const runs: (readonly Access[] | undefined)[] = []
-    const answer = await query({
-      ask: async (argv, init) => {
-        const run = await this.#observe(processes, argv, init)
-        runs.push(run.accesses)
-        return run.answer
+    return {
+      addProbed: (accesses: readonly Access[]) => void runs.push(accesses),
+      run: async (processes: ToolchainProcesses, argv: readonly string[], init: QueryInit) => {
+        const { answer, accesses } = await this.#observe(processes, argv, init)
+        runs.push(accesses)
+        return answer
       },
-    })
-    const { observer } = this.#components
-    const check =
-      observer && runs.length > 0 && runs.every((accesses) => accesses !== undefined)
-        ? this.#byPaths(observer, runs.flat(), began, use)
-        : this.#byBuild(sha256(JSON.stringify([key, answer])), number)
-    check.holds(use) // The other launchers of this build need not wait for a second call.
-    return { answer, check }
+      byPaths: () =>
+        runs.length > 0 && runs.every((each) => each !== undefined)
+          ? this.#byPaths(runs.flat(), began, use)
+          : undefined,
+      byBuild: (digest: string): AnswerCheck =>
+        use.confirmedBy === undefined
+          ? this.#byBuild(digest, number)
+          : { ...NO_CHECK, digest, holds: ({ confirmedBy }) => confirmedBy === use.confirmedBy },
+    }
   }
 
   async #observe(processes: ToolchainProcesses, argv: readonly string[], init: QueryInit) {
     const { observer } = this.#components
+    const program = join(observer?.directory ?? '', 'observe')
     // An upgrade of hybridgrid may have removed it.
-    if (observer === undefined || !disk.exists(observer.program)) return { answer: await processes.ask(argv, init) }
+    if (observer === undefined || !disk.exists(program)) return { answer: await processes.ask(argv, init) }
     const file = join(observer.logDirectory, `hg-${observer.random.hex(8)}.log`)
-    const answer = await processes.ask(argv, { ...init, runUnder: [observer.program, file, ''] })
+    const answer = await processes.ask(argv, { ...init, runUnder: [program, file, ''] })
     const log = parseLog(unnoted(() => disk.read(file)) ?? new Uint8Array(), init.cwd)
     unlink(file, () => undefined) // There may be none where tracing is forbidden.
     return { answer, accesses: log.isComplete ? installationAccesses(log.accesses, argv, init) : undefined }
   }
 
-  #byPaths({ table }: QueryObserver, accesses: readonly Access[], began: number, { env }: AnswerUse): AnswerCheck {
-    const paths = unnoted(() => probedPaths(table, accesses, { began, ended: this.#components.clock.wallTime() }))
-    if (paths === undefined) return NEVER_HOLDS
-    const { programs, others } = unnoted(() => searchesOfPath(accesses, env.get('PATH')))
+  #byPaths(accesses: readonly Access[], began: number, { env }: AnswerUse): AnswerCheck | undefined {
+    const { clock, observer } = this.#components
+    if (observer === undefined) return undefined
+    const { table } = observer
+    const paths = unnoted(() => probedPaths(table, accesses, { began, ended: clock.wallTime() }))
+    if (paths === undefined) return { ...NO_CHECK, isObserved: true, holds: () => false }
+    const { programs, others } = unnoted(() => searchesOfPath(accesses, env?.get('PATH')))
     let checkedIn = -1
     return {
       isObserved: true,
@@ -133,15 +131,14 @@ export class AnswerChecks {
     const { clock, nodeState } = this.#components
     const answeredAt = clock.wallTime() // Launchers have no other clock in common with the node.
     return {
-      isObserved: false,
+      ...NO_CHECK,
       digest,
-      programs: [],
       holds: (use) => {
         const build = buildOf(use)
         const ageMs = clock.wallTime() - answeredAt
         const isRecent = ageMs >= 0 && ageMs < (build === '' ? ANSWER_OUTSIDE_BUILD_MS : ANSWER_IN_BUILD_MS)
         if (queryNumber <= this.#queriesBefore(build) || !isRecent) return false
-        nodeState?.confirmAnswer(digest, use.env, answeredAt)
+        if (use.env !== undefined) nodeState?.confirmAnswer(digest, use.env, answeredAt)
         noting()?.answers.add(digest)
         return true
       },
@@ -154,5 +151,5 @@ export class AnswerChecks {
 }
 
 function buildOf({ env }: AnswerUse): string {
-  return env.get('HG_BUILD') ?? ''
+  return env?.get('HG_BUILD') ?? ''
 }
