@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { SPAWNER_OPTION } from '../base/launcher/launcher-constants.ts'
-import type { RunInNode } from '../execution/executors/run-in-node.ts'
+import { lowerPriority } from '../base/system/lower-priority.ts'
+import type { ProcessPriority, RunInNode } from '../execution/executors/run-in-node.ts'
 import { encodeToLauncher, LauncherFrames } from '../protocols/launcher-codec.ts'
 import { LauncherChildren } from './launcher-children.ts'
 
@@ -18,12 +19,14 @@ interface Spawner {
  */
 export class Spawners {
   readonly #launcherPath: string
+  readonly #priority: ProcessPriority
   readonly #idle = new Set<Spawner>()
   readonly #exits = new Map<Socket, Promise<unknown>>()
   #isStopped = false
 
-  constructor({ launcherPath }: { readonly launcherPath: string }) {
+  constructor({ launcherPath }: { readonly launcherPath: string }, priority: ProcessPriority = 'normal') {
     this.#launcherPath = launcherPath
+    this.#priority = priority
   }
 
   readonly run: RunInNode = async (argv, { cwd, ...init }, signal) => {
@@ -49,9 +52,11 @@ export class Spawners {
   #start(): Spawner | undefined {
     const child = spawn(this.#launcherPath, [SPAWNER_OPTION], {
       env: {},
+      detached: this.#priority === 'low', // Its session gets a priority too.
       windowsHide: true,
       stdio: ['ignore', 'ignore', 'ignore', 'pipe'],
     })
+    if (this.#priority === 'low') lowerPriority(child)
     const socket = child.stdio?.[3] as Socket | undefined
     child.on('error', () => socket?.destroy())
     if (socket === undefined) return undefined

@@ -2,7 +2,7 @@ import type { Slot } from '../base/async/slots.ts'
 import type { Uncached } from '../cache/uncached.ts'
 import type { LauncherCall } from '../execution/calls/call.ts'
 import type { ChildRequest, ChildResult, LauncherConnection } from '../execution/calls/launcher-connection.ts'
-import type { Finished, Job, Produced, Writing } from './action.ts'
+import type { Finished, Produced, Writing } from './action.ts'
 import type { RunPart } from './tool.ts'
 
 /** Runs a call on this machine in place of `runner.run()`, and usually calls that with some changes. */
@@ -14,8 +14,8 @@ export interface LocalRunner {
   readonly captures: boolean
   /** Runs the command, reports its result, and ends the launcher. Call it at most once. */
   run(changes?: RunChanges): Promise<LocalEnd>
-  /** For a tool that does all that itself, because its messages cannot wait. Undefined without a launcher. */
-  readonly direct?: DirectRun
+  /** The call's claim on its outputs. Undefined without a launcher. */
+  readonly writing?: Writing
 }
 
 export interface RunChanges {
@@ -25,13 +25,10 @@ export interface RunChanges {
   start?(request: ChildRequest, start: LauncherConnection['run']): Promise<ChildResult | undefined>
   /** For a command that may do more than write its outputs: whether it has. It is then not run again for its messages. */
   hadEffect?(): boolean
-  /** Completes a captured result before the launcher ends, or gives a reason not to store it. Never rejects. */
+  /** For messages that cannot wait: shows them as they come. The runner then prints nothing, and never repeats the run. */
+  readonly showOutput?: ChildRequest['onOutput']
+  /** Completes a captured result before the launcher ends, or gives a reason not to store it. */
   inspect?(produced: Produced): Promise<Produced | Uncached>
-}
-
-export interface DirectRun extends Pick<Job, 'onResult'> {
-  readonly launcher: LauncherConnection
-  readonly writing: Writing
 }
 
 /** `place` is set if the run has shown a better reason than the plan had. */

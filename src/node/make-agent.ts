@@ -70,6 +70,7 @@ export interface AgentParts {
   /** The path of the native launcher. */
   readonly launcher: string | undefined
   readonly runInNode: RunInNode
+  readonly runInBackground: RunInNode
   readonly files: SyncFiles
   readonly shared: SharedCache
   readonly privacy: Privacy

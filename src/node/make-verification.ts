@@ -1,7 +1,8 @@
 import { arch, platform } from 'node:os'
 import { fields, text } from '../base/data/shape.ts'
 import { stateFile } from '../base/state/state-files.ts'
-import { scratchCompiler } from '../execution/verification/scratch-compile.ts'
+import { compileInPlace } from '../execution/executors/compile-in-place.ts'
+import type { RunInNode } from '../execution/executors/run-in-node.ts'
 import {
   createVerification,
   type Verification,
@@ -13,7 +14,6 @@ import { distrustList } from '../status/distrust-listing.ts'
 import type { History } from '../status/history/history.ts'
 import { JOBS_LISTED_MAX } from '../status/job-listing.ts'
 import { type BuildChecks, faultyPeers } from '../status/verification.ts'
-import { scratchParent } from '../toolchain/scratch-folder.ts'
 import { toolchainProcesses } from '../toolchain/toolchain-process.ts'
 import { batteryWatch } from './machine/battery.ts'
 import type { SharedCache } from './make-cache.ts'
@@ -25,18 +25,19 @@ export interface VerificationParts {
   readonly shared: Pick<SharedCache, 'provenance'>
   readonly history: Pick<History, 'producedBy'>
   readonly freeCores: () => number
+  readonly runInBackground: RunInNode
   readonly own: { readonly worker: { readonly running: number } }
 }
 
 type Client = Omit<
   VerificationComponents,
-  'self' | 'isAlike' | 'provenance' | 'file' | 'scratchCompile' | 'hasIdleCore'
+  'self' | 'isAlike' | 'provenance' | 'file' | 'compileInBackground' | 'hasIdleCore'
 >
 
 /** Starts checking the results of peers. */
 export function startVerification(
   { settings, stateDirectory, version, stops }: NodeBasics,
-  { mesh, peers, shared, freeCores, own }: VerificationParts,
+  { mesh, peers, shared, freeCores, own, runInBackground }: VerificationParts,
   client: Client,
 ): Verification {
   const isAlike = (peer: PeerId) => {
@@ -48,11 +49,10 @@ export function startVerification(
     {
       ...client,
       self: mesh.self,
-
       isAlike,
       provenance: shared.provenance,
       file: stateFile(client.log, stateDirectory, 'sampling.cbor'),
-      scratchCompile: scratchCompiler(scratchParent(stateDirectory)),
+      compileInBackground: (job, signal) => compileInPlace({ ...client, runInNode: runInBackground }, job, signal),
       hasIdleCore: () => freeCores() > own.worker.running && !onBattery(),
     },
     { sampling: settings.sampling },

@@ -99,7 +99,7 @@ async function startParts(
     },
   )
 
-  const { runInNode, queriesUntil } = makeProcesses(basics, launcher)
+  const { runInNode, runInBackground, queriesUntil } = makeProcesses(basics, launcher)
   const compilers = makeCompilers(basics, {
     queriesUntil,
     changed: () => {
@@ -272,6 +272,7 @@ async function startParts(
     toolchainsInUse: shipping.inUse,
     launcher,
     runInNode,
+    runInBackground,
     followLibrary,
     files,
     shared,

@@ -7,17 +7,25 @@ import { after, suite, test } from 'node:test'
 import { systemClock as clock } from '../../src/base/clock.ts'
 import { systemSyncFiles } from '../../src/base/files/system-sync-files.ts'
 import { silentLog } from '../../src/base/log.ts'
+import { momentOf } from '../../src/cache/cacheable.ts'
+import type { Job } from '../../src/contract/action.ts'
+import { callOf } from '../../src/execution/calls/call.ts'
 import { compileInPlace } from '../../src/execution/executors/compile-in-place.ts'
 import { createRunInNode } from '../../src/execution/executors/run-in-node.ts'
 import { systemMarkerFiles } from '../../src/execution/privacy/marker.ts'
+import { type CheckComponents, checkSample } from '../../src/execution/verification/check-sample.ts'
+import { outputsDigest } from '../../src/execution/verification/outputs-digest.ts'
+import { SamplingLedger } from '../../src/execution/verification/sampling-ledger.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
 import { disk } from '../../src/inputs/reads.ts'
 import { planGuess } from '../../src/look-ahead/speculation/early-compile.ts'
 import { Guess, type GuessComponents } from '../../src/look-ahead/speculation/guess.ts'
 import { canGuessLocally } from '../../src/look-ahead/speculation/local-guess.ts'
+import type { PeerId } from '../../src/protocols/mesh.ts'
 import { toolchainProcesses as processes } from '../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../src/toolchain/toolchain-registry.ts'
 import type { CcComponents } from '../../src/tools/cc/components.ts'
+import { compilerTool } from '../../src/tools/cc/plans/compiler-tool.ts'
 import { TreePacker } from '../../src/tools/cc/plans/tree-packer.ts'
 import { createTreeBuilder } from '../../src/tools/cc/trees/tree-builder.ts'
 import { kindOf } from '../../src/tools/registry.ts'
@@ -50,6 +58,30 @@ after(async () => {
   rmSync(root, { recursive: true, force: true })
 })
 
+function withRealCompiler() {
+  const { components: rig } = agentBench()
+  return {
+    ...rig,
+    toolchains,
+    treeFiles,
+    table,
+    files: disk,
+    buildFiles: systemMarkerFiles,
+    temporaryFolder: root,
+    runInNode: createRunInNode({ clock }),
+    treePacker: new TreePacker({
+      clock,
+      trees,
+      takesTrees: () => false,
+      precompiled: {
+        marked: async (tree) => tree,
+        markedInTime: async (tree) => tree,
+        sourceOf: async () => undefined,
+      },
+    }),
+  }
+}
+
 /** New contents by path. Null removes the file. */
 type Edits = Readonly<Record<string, string | null>>
 
@@ -75,26 +107,8 @@ async function play({ source = SOURCE, options = [], beforeCompiler, afterCompil
   for (const folder of ['generated', 'include']) mkdirSync(join(cwd, folder))
   edit({ 'main.cpp': source, 'include/value.h': HEADER })
   let exitCode: number | undefined
-  const { components: rig } = agentBench()
   const components: GuessComponents & CcComponents = {
-    ...rig,
-    toolchains,
-    treeFiles,
-    table,
-    files: disk,
-    buildFiles: systemMarkerFiles,
-    temporaryFolder: root,
-    runInNode: createRunInNode({ clock }),
-    treePacker: new TreePacker({
-      clock,
-      trees,
-      takesTrees: () => false,
-      precompiled: {
-        marked: async (tree) => tree,
-        markedInTime: async (tree) => tree,
-        sourceOf: async () => undefined,
-      },
-    }),
+    ...withRealCompiler(),
     totals: { started: 0, grouped: 0, used: 0, usedMs: 0, unusedMs: 0 },
     async compileInPlace(job, signal) {
       edit(beforeCompiler)
@@ -160,4 +174,34 @@ suite('a guess that clang compiles on this machine', { skip: programsMissing('cl
       assert.deepEqual([exitCode, taken], [0, undefined])
     })
   }
+})
+
+test('a spot check confirms the object of a plain compile', { skip: programsMissing('clang++') }, async () => {
+  const cwd = mkdtempSync(join(root, 'project-'))
+  writeFileSync(join(cwd, 'main.cpp'), SOURCE)
+  writeFileSync(join(cwd, 'value.h'), HEADER)
+  spawnSync(COMPILER, ARGS, { cwd, env: { PATH: '/usr/bin' } })
+  const real = withRealCompiler()
+  const tool = compilerTool(real)
+  const hello = { ...new FakeLauncher(ARGS, ['PATH=/usr/bin']).hello, cwd, tool: 'clang++', compiler: COMPILER }
+  const began = momentOf(clock)
+  const planned = await tool.plan(callOf(hello, began))
+  assert.ok(planned.kind === 'action' && planned.comparison && planned.action.identity)
+  const digest = outputsDigest(planned.comparison, {
+    outputs: new Map([['main.o', readFileSync(join(cwd, 'main.o'))]]),
+  })
+  const ledger = new SamplingLedger(undefined, () => undefined)
+  const components = {
+    ...real,
+    ledger,
+    toolFor: () => tool,
+    dispatcher: { peers: () => [], tryAcquire: () => undefined },
+    hasIdleCore: () => true,
+    compileInBackground: (job: Job, signal: AbortSignal) => compileInPlace(real, job, signal),
+  } as unknown as CheckComponents
+  const worker = { id: 'worker' as PeerId, name: 'worker' }
+  const sample = { worker, isAlike: true, hello, began, key: planned.action.identity.key, costMs: 1, digest }
+  await checkSample(components, sample, new AbortController().signal)
+  const { checks, mismatches } = ledger.totals
+  assert.deepEqual({ checks, mismatches }, { checks: 1, mismatches: 0 })
 })

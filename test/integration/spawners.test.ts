@@ -6,10 +6,12 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { Spawners } from '../../src/agent/spawners.ts'
 import { systemClock } from '../../src/base/clock.ts'
+import { PEER_COMPILE_NICE } from '../../src/base/limits/limits.ts'
 import { queriesThrough } from '../../src/execution/executors/run-in-node.ts'
 import { eventually } from '../lab/eventually.ts'
 
-const spawners = new Spawners({ launcherPath: join(import.meta.dirname, '../../dist/launcher') })
+const launcherPath = join(import.meta.dirname, '../../dist/launcher')
+const spawners = new Spawners({ launcherPath })
 after(() => spawners.stop())
 
 function shell(script: string, init = {}, { signal } = new AbortController()) {
@@ -50,6 +52,22 @@ test('a process that outlives its program does not remain as a zombie', async ()
   await eventually('it has ended', 20_000, async () => /^(Z|$)/.test(state()))
   await shell('true')
   assert.equal(state(), '')
+})
+
+test('a program at low priority leaves no process behind when it is cancelled', async (t) => {
+  const background = new Spawners({ launcherPath }, 'low')
+  t.after(() => background.stop())
+  const cancelling = new AbortController()
+  let printed = ''
+  const onOutput = (_stream: string, bytes: Uint8Array) => {
+    printed += Buffer.from(bytes).toString()
+    if (printed.endsWith('\n')) cancelling.abort()
+  }
+  const script = 'sleep 600 & echo $! $(ps -o nice= -p $!); wait'
+  await background.run(['/bin/sh', '-c', script], { cwd: '/', env: [], maxBytes: 1e6, onOutput }, cancelling.signal)
+  const [pid = 0, nice = 0] = printed.split(' ').map(Number)
+  assert.ok(nice >= PEER_COMPILE_NICE, printed)
+  assert.throws(() => process.kill(pid, 0), { code: 'ESRCH' })
 })
 
 const queries = queriesThrough({ clock: systemClock, runInNode: spawners.run }, new AbortController().signal)

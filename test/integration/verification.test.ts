@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
-import { scratchCompiler } from '../../src/execution/verification/scratch-compile.ts'
 import { disk } from '../../src/inputs/reads.ts'
 import { isWorkerList } from '../../src/status/snapshot.ts'
 import { parseInvocation } from '../../src/tools/cc/calls/parse-invocation.ts'
@@ -53,15 +52,14 @@ for (const family of ['gcc', 'clang'] as const) {
         line,
       )
       const before = readdirSync(cwd, { recursive: true })
-      const redirectedTo = (prefix: string) => redirected(invocation, prefix)
-      const command = { compiler: family, cwd, env: variables, redirectedTo }
-      const scratch = await scratchCompiler(folder)(command, new AbortController().signal)
+      const elsewhere = redirected(invocation, join(mkdtempSync(join(folder, 'scratch-')), 'output'))
+      const scratch = await runCommand([family, ...elsewhere.args], { cwd, env })
       assert.deepEqual(readdirSync(cwd, { recursive: true }), before, line)
       const { stderr } = await runCommand([family, ...args], { cwd, env })
       const names = [invocation.output, ...(invocation.dependency ? [invocation.dependency.path] : [])]
       const contents = names.map((name) => readFileSync(name.startsWith('/') ? name : join(cwd, name)))
-      assert.deepEqual([scratch?.contents, scratch?.stderr], [contents, Buffer.from(stderr)], line)
-      assert.equal(Number.isFinite(scratch?.cpuMs), process.platform === 'linux', line)
+      const found = { contents: elsewhere.paths.map((path) => readFileSync(path)), stderr: scratch.stderr }
+      assert.deepEqual(found, { contents, stderr }, line)
     }
   })
 }

@@ -10,7 +10,11 @@ export interface ChildOutput {
 }
 
 /** Runs a program to its end, without a shell or input. */
-export function runToEnd([program = '', ...args]: readonly string[], options: ExecFileOptions): Promise<ChildOutput> {
+export function runToEnd(
+  [program = '', ...args]: readonly string[],
+  options: ExecFileOptions,
+  onStart?: (pid: number) => void,
+): Promise<ChildOutput> {
   return new Promise((resolve) => {
     const child = execFile(
       program,
@@ -21,6 +25,7 @@ export function runToEnd([program = '', ...args]: readonly string[], options: Ex
         resolve({ exitCode, error, stdout, stderr })
       },
     )
+    if (child.pid !== undefined) onStart?.(child.pid)
     child.stdin?.end()
   })
 }

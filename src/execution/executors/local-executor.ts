@@ -1,20 +1,17 @@
-import { PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
 import { announcedReason, type LocalReason, type ReasonText, withCause } from '../../action/local-reason.ts'
+import { loaded } from '../../base/data/content.ts'
 import { EXIT_NO_FALLBACK } from '../../base/launcher/launcher-constants.ts'
-import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
-import { STDOUT_NAME } from '../../base/paths/file-name.ts'
 import { toolOf } from '../../base/programs/tool-names.ts'
-import { withStdoutAsOutput } from '../../cache/compile-result.ts'
 import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
-import type { Executor, Finished, Job, Outcome, Produced } from '../../contract/action.ts'
-import type { DirectRun, LocalEnd, LocalRunner, RunChanges } from '../../contract/local-run.ts'
+import type { Executor, Finished, Job, Outcome, Writing } from '../../contract/action.ts'
+import type { LocalEnd, LocalRunner, RunChanges } from '../../contract/local-run.ts'
 import type { LauncherCall } from '../calls/call.ts'
 import { type ChildResult, type LauncherConnection, printAll, showsOrder } from '../calls/launcher-connection.ts'
 import { slotFor } from '../calls/suspension.ts'
+import { captureRun, inspected } from './captured-run.ts'
 import { compileInPlace } from './compile-in-place.ts'
 import type { ExecutorComponents } from './components.ts'
 import type { OpenSteps } from './inner-calls.ts'
-import { reserveForOutputs, watchOutputs } from './pending-outputs.ts'
 import { Transcript } from './transcript.ts'
 
 /** Has the launcher run the user's own compiler, and captures the result if it may be stored. */
@@ -96,12 +93,11 @@ async function runInSlot(
   const { compiler, args, cwd } = launcher.hello
   const writing = pendingOutputs.begin(cwd, outputs ?? namedPaths(compiler, args).outputs)
   const steps = innerCalls.open({ call }, slot)
-  const direct = { launcher, writing, onResult: captured?.onResult }
   const runner: LocalRunner = {
     captures: captured !== undefined,
-    direct,
+    writing,
     async run(changes = {}) {
-      if (captured !== undefined) return runCaptured(components, captured, direct, steps, changes)
+      if (captured !== undefined) return runCaptured(components, captured, { launcher, writing, steps }, changes)
       await launcher.become(changes.command?.([compiler, ...args]) ?? [compiler, ...args])
       return {}
     },
@@ -132,89 +128,63 @@ export async function refuseFallback(
   await launcher.exit(EXIT_NO_FALLBACK)
 }
 
+interface OpenRun {
+  readonly launcher: LauncherConnection
+  readonly writing: Writing
+  readonly steps: OpenSteps
+}
+
 /** Runs the compiler as a child of the launcher, reports its result to the job, and ends the launcher as the compiler ended. */
 async function runCaptured(
-  { clock, costs, memory, relativeSpeeds, treeFiles, privacy }: ExecutorComponents,
-  { call, action, policy, reader, remote, onResult, resultMemory }: Job,
-  { launcher, writing }: DirectRun,
-  steps: OpenSteps,
-  { command = (argv) => argv, start = (request, run) => run(request), inspect, hadEffect }: RunChanges,
+  components: ExecutorComponents,
+  job: Job,
+  { launcher, writing, steps }: OpenRun,
+  changes: RunChanges,
 ): Promise<LocalEnd> {
-  const { compiler, args, cwd } = launcher.hello
-  const { outputs: names } = action.command
-  const begun = clock.now()
-  const files = names.filter((name) => name !== STDOUT_NAME)
-  const freshOutputs = watchOutputs(
-    treeFiles,
-    cwd,
-    action.localOutputs ?? files,
-    clock.wallTime(),
-    files,
-    policy.cache?.outputMaxBytes,
-  )
-  const { ownFormat: format = PLAIN_FORMAT } = reader
-  const argv = command([compiler, ...format.args, ...(action.localArgs ?? []), ...args])
-  const request = { argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES } as const
+  const { costs, memory, relativeSpeeds, privacy } = components
+  const { call, action, policy, reader, remote, onResult, resultMemory } = job
+  const { command = (argv) => argv, hadEffect, showOutput } = changes
+  const { compiler, args } = launcher.hello
   const transcript = hadEffect && new Transcript(launcher)
-  const child = await start({ ...request, ...(transcript && { onOutput: transcript.add }) }, (each) =>
-    launcher.run(each),
-  )
-  if (child?.overflowed && transcript) {
-    await launcher.exit(exitStatusOf(child)) // Its output has been shown.
-    return { exitCode: child.exitCode, uncached: { reason: 'prints-much' } }
+  const init = {
+    argv: [compiler, ...(reader.ownFormat?.args ?? []), ...(action.localArgs ?? []), ...args],
+    start: launcher.run.bind(launcher),
+    onOutput: showOutput ?? transcript?.add,
+    writing,
+    memory: resultMemory,
   }
-  if (child === undefined || child.overflowed) {
+  const captured = await captureRun(components, job, init, changes, launcher.closed)
+  if (captured === undefined || (captured.child.overflowed && init.onOutput === undefined)) {
     await launcher.become(command([compiler, ...args]))
-    return { uncached: child?.overflowed ? { reason: 'prints-much' } : UNPROVEN }
+    return { uncached: captured ? PRINTS_MUCH : UNPROVEN }
   }
+  const { child, wallMs, produced } = captured
   const { exitCode, stdout, cpuMs } = child
   // A compiler that has waited for its steps on peers would make this machine look slow.
-  if (!steps.areAccepted) relativeSpeeds.noteLocal(cpuMs, clock.now() - begun)
+  if (!steps.areAccepted) relativeSpeeds.noteLocal(cpuMs, wallMs)
   // Otherwise compiles that look too short to send would never correct that estimate.
   if (exitCode === 0 && remote !== undefined && !policy.light) costs.learn(action.size, cpuMs)
   if (exitCode === 0 && action.size.resources) memory.learn(action.size, child.maxRssBytes ?? 0)
 
-  // The outputs are read before the launcher exits, because the build's next step may change them.
-  const hasRoom =
-    exitCode !== 0 ||
-    (await reserveForOutputs(
-      { files: treeFiles, memory: resultMemory },
-      cwd,
-      action.localOutputs ?? files,
-      launcher.closed,
-    ))
-  const outputs = hasRoom
-    ? writing.unlessShared(() =>
-        exitCode === 0 || policy.cache?.isProbe ? freshOutputs(exitCode) : new Map<string, Uint8Array>(),
-      )
-    : undefined
-  let uncached: Uncached | undefined = outputs === undefined ? { reason: 'outputs-unclear' } : undefined
-  if (outputs !== undefined && exitCode !== undefined) {
-    if (policy.cache?.isPrivate) privacy.noteOutputs(call, outputs)
-    // Diagnostics from a translation that other machines lack are not for them. Failures stay on this machine anyway.
-    const mayShare =
-      exitCode !== 0 ||
-      child.stderr.length === 0 ||
-      reader.format === undefined ||
-      (await reader.isCommon(child.stderr))
-    const result = withStdoutAsOutput(names, { outputs, stdout, stderr: child.stderr, costMs: cpuMs })
-    const produced: Produced = { result, exitCode, format, readFrom: 'files' }
-    const inspected = (await inspect?.(produced)) ?? produced
-    if ('reason' in inspected) uncached = inspected
-    else if (mayShare) await onResult?.(inspected)
-    else uncached = { reason: 'messages-unrepeatable' }
-  }
+  let uncached = child.overflowed ? PRINTS_MUCH : undefined
+  if (produced !== undefined) {
+    if (policy.cache?.isPrivate) privacy.noteOutputs(call, loaded(produced.result.outputs))
+    const completed = await inspected(components, job, produced, changes)
+    if ('reason' in completed) uncached = completed
+    else await onResult?.(completed)
+  } else if (exitCode !== undefined) uncached ??= { reason: 'outputs-unclear' }
 
-  const stderr = showsOrder(launcher.hello, child) ? undefined : await reader.showOwn(child.stderr)
-  if (stderr === undefined && !hadEffect?.()) {
-    await launcher.become(command([compiler, ...args]))
-  } else {
-    if (stderr === undefined) await transcript?.print(reader)
-    else printAll(launcher, { stdout, stderr })
-    await launcher.exit(exitStatusOf(child))
+  if (showOutput === undefined && !child.overflowed) {
+    const stderr = showsOrder(launcher.hello, child) ? undefined : await reader.showOwn(child.stderr)
+    if (stderr !== undefined) printAll(launcher, { stdout, stderr })
+    else if (hadEffect?.()) await transcript?.print(reader)
+    else return launcher.become(command([compiler, ...args])).then(() => ({ exitCode, uncached }))
   }
+  await launcher.exit(exitStatusOf(child))
   return { exitCode, uncached }
 }
+
+const PRINTS_MUCH: Uncached = { reason: 'prints-much' }
 
 function exitStatusOf({ exitCode, signal = 0 }: ChildResult): number {
   return exitCode ?? 128 + signal

@@ -1,7 +1,9 @@
+import { setPriority } from 'node:os'
 import { isAbsolute } from 'node:path'
 import { withDeadline } from '../../base/async/deadline.ts'
 import type { Clock } from '../../base/clock.ts'
-import { TOOLCHAIN_ANSWER_MAX_BYTES, TOOLCHAIN_QUERY_MS } from '../../base/limits/limits.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { PEER_COMPILE_NICE, TOOLCHAIN_ANSWER_MAX_BYTES, TOOLCHAIN_QUERY_MS } from '../../base/limits/limits.ts'
 import { runToEnd } from '../../base/system/child-processes.ts'
 import { type ToolchainProcesses, toolchainProcessesUntil } from '../../toolchain/toolchain-process.ts'
 import type { ChildRequest, ChildResult } from '../calls/launcher-connection.ts'
@@ -25,12 +27,15 @@ export type RunInNode = (
   signal: AbortSignal,
 ) => Promise<ChildResult | undefined>
 
+export type ProcessPriority = 'normal' | 'low'
+
 /** Node does not report a child's CPU time, so the elapsed time stands for it. */
-export function createRunInNode({ clock }: { readonly clock: Clock }): RunInNode {
+export function createRunInNode({ clock }: { readonly clock: Clock }, priority: ProcessPriority = 'normal'): RunInNode {
+  const onStart = (pid: number) => priority === 'low' && ifThere(() => setPriority(pid, PEER_COMPILE_NICE))
   return async (argv, { cwd, env: variables, maxBytes }, signal) => {
     const begun = clock.now()
     const env = Object.fromEntries(variables.map((variable) => variable.split(/(?<=.)=(.*)/s, 2)))
-    const { error, ...output } = await runToEnd(argv, { cwd, env, signal, maxBuffer: maxBytes })
+    const { error, ...output } = await runToEnd(argv, { cwd, env, signal, maxBuffer: maxBytes }, onStart)
     const overflowed = error?.code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER'
     const isKnown = output.exitCode !== undefined || overflowed
     return isKnown

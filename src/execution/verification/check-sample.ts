@@ -2,7 +2,7 @@ import { withDeadline } from '../../base/async/deadline.ts'
 import { COMPILE_WALL_MAX_MS } from '../../base/limits/limits.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
-import type { Comparison, Job } from '../../contract/action.ts'
+import type { Comparison, Job, Produced } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { callOf } from '../calls/call.ts'
 import { limitedTo } from '../executors/privacy-executor.ts'
@@ -11,14 +11,14 @@ import { type IdlePeersComponents, repeatOnPeer } from './idle-peers.ts'
 import { outputsDigest } from './outputs-digest.ts'
 import type { Sample } from './samples.ts'
 import type { SamplingLedger } from './sampling-ledger.ts'
-import type { ScratchCompile, ScratchResult } from './scratch-compile.ts'
 import type { WrongResults } from './wrong-results.ts'
 
 export type CheckComponents = PlanningComponents &
   IdlePeersComponents & {
     readonly ledger: SamplingLedger
     readonly wrongResults: WrongResults
-    readonly scratchCompile: ScratchCompile
+    /** Runs `compileInPlace` at low priority. */
+    readonly compileInBackground: (job: Job, signal: AbortSignal) => Promise<Produced | undefined>
     /** Whether this machine can spare a core for a check. */
     readonly hasIdleCore: () => boolean
   }
@@ -117,38 +117,23 @@ class Check {
 
   /** The local compiler's result. Undefined if it fails, or may have read other inputs than the original did. */
   async #locally(): Promise<CompileResult | undefined> {
-    const { clock, ledger, scratchCompile } = this.#components
-    const { action, call, caching, reader } = this.#job
-    const { redirectedTo, outputs: names } = this.#comparison
-    if (redirectedTo === undefined || action.inputs?.kind !== 'tree') return undefined
-    const command = {
-      // Never a wrapper, which might answer from a cache of its own.
-      compiler: action.command.calledAs ?? action.inputs.compiler,
-      cwd: call.hello.cwd,
-      env: call.env,
-      redirectedTo: (prefix: string) => {
-        const { args, paths } = redirectedTo(prefix)
-        return { args: [...(reader.ownFormat?.args ?? []), ...args], paths }
-      },
-    }
-    caching?.watchInputs()
+    const { clock, ledger, compileInBackground } = this.#components
+    const { action, call, caching } = this.#job
+    if (this.#comparison.redirectedTo === undefined || action.inputs?.kind !== 'tree') return undefined
+    // A wrapper might answer from its own cache. The preload library and the build's variables would lead back to this node.
+    const calledAs = action.command.calledAs ?? action.inputs.compiler
+    const env = call.hello.env.filter((each) => !/^(?:LD_PRELOAD=|HG_)/.test(each))
+    const job = { ...this.#job, call: { ...call, hello: { ...call.hello, calledAs, env } }, runLocally: undefined }
     const begun = clock.now()
-    let made: ScratchResult | undefined
-    let costMs: number
+    let made: Produced | undefined
     try {
-      made = await withDeadline(clock, COMPILE_WALL_MAX_MS, this.#signal, (until) => scratchCompile(command, until))
+      made = await withDeadline(clock, COMPILE_WALL_MAX_MS, this.#signal, (until) => compileInBackground(job, until))
     } finally {
-      // Both are upper bounds. The elapsed time is far too high when other programs keep the cores busy.
-      costMs = Math.min(made?.cpuMs ?? Number.POSITIVE_INFINITY, clock.now() - begun)
-      ledger.spend(costMs)
+      // The elapsed time is far too high when other programs keep the cores busy.
+      ledger.spend(made?.result.costMs ?? clock.now() - begun)
     }
-    if (made === undefined) return undefined
-    const { contents } = made
-    const outputs = new Map(names.map((name, at) => [name, contents[at] ?? NOTHING]))
-    const result = { outputs, stdout: NOTHING, stderr: made.stderr, costMs }
-    const produced = { result, exitCode: 0, format: reader.ownFormat, readFrom: 'files' } as const
-    return caching && !(await caching.objection(produced, momentOf(clock))) ? result : undefined
+    this.#signal.throwIfAborted()
+    if (made?.exitCode !== 0 || caching === undefined) return undefined
+    return (await caching.objection({ ...made, readFrom: 'files' }, momentOf(clock))) ? undefined : made.result
   }
 }
-
-const NOTHING = new Uint8Array()

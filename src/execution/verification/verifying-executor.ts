@@ -1,14 +1,13 @@
 import { printable } from '../../base/data/printable.ts'
-import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
-import type { Executor, Finished, Job } from '../../contract/action.ts'
+import type { Comparison, Executor, Finished, Job, Produced } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import { slotFor } from '../calls/suspension.ts'
+import { captureRun } from '../executors/captured-run.ts'
 import { onlyLocal } from '../executors/fallback-executor.ts'
-import { watchOutputs } from '../executors/pending-outputs.ts'
 import type { ToolComponents } from '../planning/components.ts'
 import { type IdlePeersComponents, repeatOnPeer } from './idle-peers.ts'
 import { outputsDigest } from './outputs-digest.ts'
@@ -79,45 +78,40 @@ async function compare(
   received: CompileResult,
 ): Promise<Withheld | undefined> {
   const { comparison, caching } = job
+  if (comparison === undefined) return { received }
   caching?.watchInputs()
-  const first = await compileLocally(components, job, launcher)
-  if (comparison === undefined || first === undefined) return { received }
-  const digest = outputsDigest(comparison, first)
+  const first = await compileSilently(components, job, comparison, launcher)
+  if (first === undefined) return { received }
+  const digest = outputsDigest(comparison, first.result)
   if (digest === outputsDigest(comparison, received)) return undefined
-  const second = await compileLocally(components, job, launcher)
-  if (second === undefined || outputsDigest(comparison, second) !== digest) return { received }
-  const produced = { result: second, exitCode: 0, format: job.reader.ownFormat, readFrom: 'files' } as const
+  const second = await compileSilently(components, job, comparison, launcher)
+  if (second === undefined || outputsDigest(comparison, second.result) !== digest) return { received }
   const isValid =
-    (await comparison.learnsInputs?.isValid(second)) ??
-    (caching && !(await caching.objection(produced, momentOf(components.clock))))
-  return isValid ? { received, right: second } : { received }
+    (await comparison.learnsInputs?.isValid(second.result)) ??
+    (caching && !(await caching.objection(second, momentOf(components.clock))))
+  return isValid ? { received, right: second.result } : { received }
 }
 
-/** Has the launcher compile without printing anything. Undefined if that fails, or if the result could not be compared. */
-async function compileLocally(
-  { clock, random, temporaryFolder, localSlots, pendingOutputs, treeFiles }: VerifyingComponents,
-  { action, comparison, reader }: Job,
+/** Has the launcher compile, without ending it. Undefined if that fails. */
+async function compileSilently(
+  components: VerifyingComponents,
+  job: Job,
+  { links, redirectedTo, learnsInputs }: Comparison,
   launcher: LauncherConnection,
-): Promise<CompileResult | undefined> {
-  if (comparison === undefined) return undefined
-  const { compiler, cwd } = launcher.hello
-  const names = action.command.outputs
+): Promise<Produced | undefined> {
+  const { random, temporaryFolder, localSlots, pendingOutputs } = components
+  const { compiler, args, cwd } = launcher.hello
   // A call that links leaves no object behind.
-  const redirected = comparison.links ? comparison.redirectedTo?.(`${temporaryFolder}/hg-${random.hex(8)}`) : undefined
+  const redirected = links ? redirectedTo?.(`${temporaryFolder}/hg-${random.hex(8)}`) : undefined
   for (const path of redirected?.paths ?? []) launcher.temporary(path)
-  const { args, paths } = redirected ?? { args: launcher.hello.args, paths: action.localOutputs ?? names }
+  const argv = [compiler, ...(learnsInputs ? [] : (job.reader.ownFormat?.args ?? [])), ...(redirected?.args ?? args)]
   const slot = await slotFor(launcher, localSlots)
-  const writing = pendingOutputs.begin(cwd, paths)
+  const writing = pendingOutputs.begin(cwd, redirected?.paths ?? job.action.localOutputs ?? job.action.command.outputs)
   try {
-    const freshOutputs = watchOutputs(treeFiles, cwd, paths, clock.wallTime())
-    const { learnsInputs } = comparison
-    const argv = [compiler, ...(learnsInputs ? [] : (reader.ownFormat?.args ?? [])), ...args]
-    const child = await launcher.run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
-    const written = child?.exitCode === 0 ? writing.unlessShared(freshOutputs) : undefined
-    if (child === undefined || written === undefined) return undefined
-    if (learnsInputs) return learnsInputs.storedForm({ ...child, outputs: written })
-    const outputs = new Map([...written].map(([path, bytes]) => [names[paths.indexOf(path)] ?? path, bytes]))
-    return { outputs, stdout: child.stdout, stderr: child.stderr, costMs: child.cpuMs }
+    const init = { argv, start: launcher.run.bind(launcher), redirectedPaths: redirected?.paths, writing }
+    const { produced } = (await captureRun(components, job, init, {}, launcher.closed)) ?? {}
+    if (produced?.exitCode !== 0) return undefined
+    return { ...produced, result: learnsInputs?.storedForm(produced.result) ?? produced.result }
   } finally {
     writing.end()
     slot.release()

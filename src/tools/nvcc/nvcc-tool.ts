@@ -86,7 +86,7 @@ async function plan(
     redirectedTo: (prefix) => redirectedCall(call.hello.args, scanned, prefix),
     async runLocally(runner, steps) {
       const obstacle = redirection.obstacleForSteps(call, command)
-      if (obstacle === undefined) return runner.run(messages.capturing(redirection.ofSteps(call, scanned, steps)))
+      if (obstacle === undefined) return runner.run(messages.capturing(redirection.redirectSteps(call, scanned, steps)))
       if (call.guess !== undefined) return {} // It would do all its work on this machine.
       return { ...(await runner.run(messages.capturing({}))), place: { at: 'local', ...obstacle } }
     },

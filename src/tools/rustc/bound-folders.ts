@@ -5,26 +5,26 @@ import { INPUT_MAX_BYTES } from '../../base/limits/limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
+import { type ListedInput, namesAmong } from '../shared/input-lists.ts'
 import { movedPath } from '../shared/path-map.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { depInfoAt } from './crate-files.ts'
-import type { CrateInput } from './crate-key.ts'
-import { keyedArguments, keyedEnvironment, namesOf } from './crate-key.ts'
+import { keyedArguments, keyedEnvironment } from './observed-crate.ts'
 
 interface Compiled {
   /** In its stored form. */
   readonly result: CompileResult
-  readonly inputs: readonly CrateInput[]
+  readonly inputs: readonly ListedInput[]
   /** As the dependency file lists them. */
   readonly sources: readonly string[]
 }
 
 /** The directories on whose real paths a result may depend after all. They become inputs, so that it is not used elsewhere. */
-export function boundFolders(components: RustcComponents, crate: Crate, compiled: Compiled): readonly CrateInput[] {
+export function boundFolders(components: RustcComponents, crate: Crate, compiled: Compiled): readonly ListedInput[] {
   const { result, inputs, sources } = compiled
   const { all, remapped } = crate.folders
-  const values = namesOf(crate, inputs, 'variable').map((name) => crate.call.env.get(name))
+  const values = namesAmong(inputs, 'variable').map((name) => crate.call.env.get(name))
   const given = Buffer.from([...keyedArguments(crate), ...keyedEnvironment(crate), ...values].join('\0'))
   const contents = [given, ...result.outputs.values(), result.stdout, result.stderr].map((each) =>
     asBuffer(bytesOf(each)),
@@ -38,7 +38,7 @@ export function boundFolders(components: RustcComponents, crate: Crate, compiled
     const isBound =
       paths.some((path) => isBelow(movedPath(path, all), placeholder)) ||
       [...spellings].some((spelling) => contents.some((bytes) => bytes.includes(spelling)))
-    return isBound ? (`place:${folder}` as const) : []
+    return isBound ? (`path:${folder}` as const) : []
   })
 }
 
@@ -52,8 +52,8 @@ function fixedPaths({ table }: RustcComponents, crate: Crate, { inputs, sources 
   const texts = own.map((path) => table.read(absolute(path), INPUT_MAX_BYTES))
   const isSpelled = (folder: string) => texts.some((text) => text === undefined || text.includes(folder))
   return [
-    ...namesOf(crate, inputs, 'file').filter((path) => !moving.has(path) && table.typeOf(path) === 'file'),
-    ...namesOf(crate, inputs, 'names'),
+    ...namesAmong(inputs, 'file', 'place').filter((path) => !moving.has(path) && table.typeOf(path) === 'file'),
+    ...namesAmong(inputs, 'names', 'entries'),
     ...folders.remapped.map(([folder]) => folder).filter(isSpelled),
   ]
 }

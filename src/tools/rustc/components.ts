@@ -1,13 +1,12 @@
 import { AgingMap } from '../../base/collections/aging-map.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
-import type { ExecutorComponents } from '../../execution/executors/components.ts'
-import type { ToolComponents } from '../../execution/planning/components.ts'
 import { observerBeside } from '../../observer/observer-program.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
+import type { KeyComponents } from '../shared/observed/observed-command.ts'
 import { nativeProcessor } from './native-processor.ts'
 
 /** What the tool for Rust uses of a node. */
-export interface RustcClientComponents extends ToolComponents, Pick<ExecutorComponents, 'costs'> {
+export interface RustcClientComponents extends KeyComponents {
   readonly cache: Pick<CompileCache, 'look' | 'has' | 'hasOutput'>
   readonly toolchains: Pick<ToolchainRegistry, 'ofProgram' | 'partsOf' | 'runsOtherPrograms'>
   /** The native launcher. The observer is beside it. */
@@ -16,7 +15,7 @@ export interface RustcClientComponents extends ToolComponents, Pick<ExecutorComp
 
 export interface RustcComponents extends RustcClientComponents {
   /** The directory of the observer. Undefined where there is none. */
-  readonly observerFolder: string | undefined
+  readonly observerDirectory: string | undefined
   /** Finds out what `native` means to a rustc. */
   readonly askProcessor: (driver: string) => Promise<string>
   /** For the dependency file of a crate whose macro read one of the user's variables, the name of that variable. */
@@ -32,7 +31,7 @@ const CRATES_MAX = 4_096
 export function rustcComponents(node: RustcClientComponents): RustcComponents {
   return {
     ...node,
-    observerFolder: observerBeside(node.launcherPath),
+    observerDirectory: observerBeside(node.launcherPath),
     askProcessor: (driver) => nativeProcessor(node, driver),
     secrets: new AgingMap(CRATES_MAX),
     cleared: new AgingMap(CRATES_MAX),

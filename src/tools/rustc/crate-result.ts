@@ -1,26 +1,23 @@
 import { basename } from 'node:path'
 import type { DiagnosticsFormat } from '../../action/diagnostic-format.ts'
-import type { TreeFile } from '../../action/input-tree.ts'
 import { asBuffer } from '../../base/data/bytes.ts'
 import { bytesOf } from '../../base/data/content.ts'
 import { ACTION_PRINTED_MAX_BYTES } from '../../base/limits/cache-limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
-import { pathsIn } from '../../cache/inputs/input-paths.ts'
-import type { Produced } from '../../contract/action.ts'
-import { keyAfterRun, LISTED_INPUTS_MAX } from '../shared/input-lists.ts'
+import type { ListedInput, ListedKey } from '../shared/input-lists.ts'
+import type { ObservedAction } from '../shared/observed/observed-action.ts'
 import { movedOutputs } from '../shared/path-map.ts'
+import type { CrateObservation } from './access-rules.ts'
 import { boundFolders } from './bound-folders.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
-import { hashedFile } from './crate-files.ts'
 import { withFolders, withPlaceholders } from './crate-folders.ts'
-import type { CrateInput, CrateKey } from './crate-key.ts'
-import { keyOf, namesOf } from './crate-key.ts'
 import { debugFilesIn } from './debug-files.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
 import { listsOnlyUnusedCrates, withoutNotices } from './notices.ts'
+import { originsOf } from './observed-crate.ts'
 import type { Obstacle, RustcCommand } from './rustc-command.ts'
 import { FORMAT_OPTIONS } from './rustc-command.ts'
 
@@ -70,79 +67,39 @@ export function modeIn({ executables }: CompileResult, path: string): number {
 }
 
 /** The inputs that a dependency file shows. A module may be `NAME.rs` or `NAME/mod.rs`, but having both is an error. */
-export function listedInputs({ cwd }: Crate, { sources, variables }: DepInfo): readonly CrateInput[] {
+export function listedInputs({ cwd }: Crate, { sources, variables }: DepInfo): readonly ListedInput[] {
   const rivals = sources
     .slice(1)
     .map((path) => path.replace(/\/mod\.rs$|\.rs$/, (end) => (end === '.rs' ? '/mod.rs' : '.rs')))
   return [
-    ...[...sources, ...rivals].map((path) => `file:${inFolder(cwd, path)}` as const),
+    ...sources.map((path) => `file:${inFolder(cwd, path)}` as const),
+    ...rivals.map((path) => `place:${inFolder(cwd, path)}` as const),
     ...[...variables.keys()].map((name) => `variable:${name}` as const),
   ]
 }
 
-/** What a compile made, and from what. */
-interface CompiledCrate {
-  readonly result: CompileResult
-  readonly inputs: readonly CrateInput[]
-  /** The paths at which the observer saw a file. */
-  readonly seen?: ReadonlySet<string>
-  /** The files that a peer was sent. The key has these digests, or the result is not stored. */
-  readonly sent?: readonly TreeFile[]
-}
-
-/** Where to store the result of a compile that read `inputs` after missing at `looked`, or why it must not be stored. */
-export async function placeInCache(
+/** The key for a result in its stored form, or why it must not be stored. */
+export async function identifyCrate(
   components: RustcComponents,
   crate: Crate,
-  looked: CrateKey,
-  { result, inputs, seen, sent = [] }: CompiledCrate,
-): Promise<Pick<Produced, 'identity'> | Obstacle> {
-  const { privacy } = components
-  const listed = parseDepInfo(bytesOf(result.outputs.get(crate.command.outputs[0])) ?? result.stdout)
-  const sources = listed.sources.map((path) => withFolders(crate.folders, path))
-  const bound = boundFolders(components, crate, { result, inputs, sources })
-  const needed = new Set([...inputs, ...bound].map((input) => withPlaceholders(crate.folders, input) as CrateInput))
-  if (needed.size > LISTED_INPUTS_MAX || result.stdout.length > ACTION_PRINTED_MAX_BYTES)
-    return { reason: 'input-too-large' }
-  const identity = await keyAfterRun((listed) => keyOf(components, crate, listed), looked, needed)
-  const paths = namesOf(crate, inputs, 'file')
-  const read = [...sources, ...paths.filter((path) => seen?.has(path))]
-  if (!(await isUnchanged(components, crate, { inputs, read, sent }))) return { reason: 'inputs-changed' }
-
-  privacy.ofFilesRead(crate.call, paths)
-  return { identity }
-}
-
-/** Watches the directories that are known before the compile. Most of them are written to during a build. */
-export function watchInputs({ call, cwd, command, check, files }: Crate): void {
-  const folders = [command.outDir, ...command.nativeFolders, call.env.get('OUT_DIR') ?? '.']
-  const names = [...files.map(({ path }) => path), ...folders.map((folder) => `${folder}/*`)]
-  check.watch({ files: [], probed: pathsIn(cwd, names) })
-}
-
-/** Whether the inputs, which were hashed after the compile, are still those that it read. */
-async function isUnchanged(
-  { table, toolchains }: RustcComponents,
-  crate: Crate,
-  { inputs, read, sent }: Required<Pick<CompiledCrate, 'inputs' | 'sent'>> & { readonly read: readonly string[] },
-): Promise<boolean> {
-  const { cwd, check, files, toolchain, dependencies } = crate
-  if ((await toolchains.ofProgram(toolchain.driver))?.id !== toolchain.id) return false
-  for (const { path, digest } of [...files, ...sent])
-    if ((await hashedFile(table, path))?.digest !== digest) return false
-  // cargo makes hard links to dependencies, which changes their ctime.
-  const crates = pathsIn(cwd, dependencies.files).map((input) => {
-    const stat = table.stat(input.path)
-    return typeof stat === 'object'
-      ? { ...input, stat: { ...stat, ctimeMs: Math.min(stat.ctimeMs, stat.mtimeMs) } }
-      : input
+  observed: ObservedAction,
+  { result, accesses = [], inputs = [] }: Partial<CrateObservation> & { readonly result: CompileResult },
+): Promise<ListedKey | Obstacle> {
+  const { call, command, toolchain, folders } = crate
+  if (result.stdout.length > ACTION_PRINTED_MAX_BYTES) return { reason: 'input-too-large' }
+  const depFile = Buffer.from(bytesOf(result.outputs.get(command.outputs[0])) ?? []).toString()
+  const info = parseDepInfo(Buffer.from(withFolders(folders, depFile)))
+  const listed = [...listedInputs(crate, info), ...inputs]
+  const identity = await observed.identify(accesses, (paths) => {
+    const all = [...listed, ...paths]
+    components.privacy.ofFilesRead(call, originsOf({ origins: [] }, all))
+    return [...listed, ...boundFolders(components, crate, { result, inputs: all, sources: info.sources })]
   })
-  return check.areUnchanged({
-    files: [...pathsIn(cwd, read), ...crates],
-    probed: pathsIn(cwd, namesOf(crate, inputs, 'file')),
-    examined: pathsIn(
-      cwd,
-      ['names', 'times'].flatMap((kind) => namesOf(crate, inputs, kind)),
-    ),
-  })
+  if ('reason' in identity)
+    return {
+      reason: identity.reason === 'inputs-unknown' ? 'input-too-large' : 'inputs-changed',
+      cause: identity.cause,
+    }
+  const isSameToolchain = (await components.toolchains.ofProgram(toolchain.driver))?.id === toolchain.id
+  return isSameToolchain ? identity : { reason: 'inputs-changed', cause: toolchain.driver }
 }

@@ -1,9 +1,7 @@
 import { basename } from 'node:path'
 import type { TreeFile } from '../../action/input-tree.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
-import { InputCheck } from '../../cache/inputs/input-check.ts'
 import type { Call } from '../../execution/calls/call.ts'
-import type { JobSources } from '../../execution/privacy/privacy.ts'
 import { noteUntilRestart, unnoted } from '../../inputs/dependencies.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 import type { AnyToolchain } from '../../toolchain/toolchain.ts'
@@ -26,7 +24,6 @@ export interface Crate {
   readonly call: Call
   /** The working directory without symlinks. Unlike C compilers, rustc ignores PWD. */
   readonly cwd: string
-  readonly check: InputCheck
   readonly command: RustcCommand
   readonly toolchain: AnyToolchain
   readonly dependencies: Dependencies
@@ -50,13 +47,13 @@ export async function findCrate(
   command: RustcCommand,
   toolchain: AnyToolchain,
 ): Promise<Crate | Obstacle> {
-  const { toolchains, table, askProcessor, observerFolder } = components
+  const { toolchains, table, askProcessor, observerDirectory } = components
   const { hello, env } = call
   const cwd = hello.realCwd ?? table.realPath(hello.cwd)
   if (cwd === undefined) return { reason: 'extra-input', cause: hello.cwd }
   const variable = refusedVariable(env)
   if (variable !== undefined) return { reason: 'environment', cause: variable }
-  if (command.links && observerFolder === undefined) return { reason: 'unobserved', cause: 'the linker' }
+  if (command.links && observerDirectory === undefined) return { reason: 'unobserved', cause: 'the linker' }
   const wrapper = command.links ? findLinkerWrapper(table, call, command) : undefined
   if (wrapper !== undefined) return { reason: 'unobserved', cause: wrapper }
   if (toolchains.runsOtherPrograms({ ...hello, compiler: toolchain.driver, env }))
@@ -84,7 +81,6 @@ export async function findCrate(
   return {
     call,
     cwd,
-    check: new InputCheck(components, call.began),
     command,
     toolchain,
     dependencies,
@@ -103,10 +99,13 @@ function holdsCrates(table: PathTable, cwd: string, searched: string): boolean {
   return ['*.rlib', '*.rmeta', '*.dylib'].some((pattern) => table.namesLike(folder, pattern).length > 0)
 }
 
-function readMacros({ observerFolder, table }: RustcComponents, { macros }: Dependencies): Crate['macros'] | Obstacle {
+function readMacros(
+  { observerDirectory, table }: RustcComponents,
+  { macros }: Dependencies,
+): Crate['macros'] | Obstacle {
   const libraries = new Map<string, MacroLibrary>()
   for (const path of macros) {
-    const library = observerFolder === undefined ? undefined : macroLibraryAt(table, path)
+    const library = observerDirectory === undefined ? undefined : macroLibraryAt(table, path)
     if (library === undefined) return { reason: 'unobserved', cause: basename(path) }
     if (library.untrappable) return { reason: 'unobserved', cause: `${basename(path)} uses ${library.untrappable}` }
     libraries.set(basename(path), library)
@@ -125,9 +124,4 @@ export function findAssemblerInput(
   { sources }: DepInfo,
 ): string | undefined {
   return [...sources, ...dependencies.files].find((path) => includesFiles(table, inFolder(cwd, path)) !== false)
-}
-
-/** What decides where a compile's data may go, if it is made from the files in `origins`. */
-export function jobSources({ call }: Crate, origins: readonly string[]): JobSources {
-  return { call, action: { command: call.hello, inputs: undefined, origins } }
 }

@@ -2,9 +2,9 @@ import { basename, posix } from 'node:path'
 import { TRAPS_VARIABLE } from '../../base/launcher/launcher-constants.ts'
 import type { Access, ObserverLog, Report } from '../../observer/observer-log.ts'
 import { hasPath, isOfKernel } from '../../observer/observer-log.ts'
+import type { ListedInput } from '../shared/input-lists.ts'
 import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
-import type { CrateInput } from './crate-key.ts'
 import type { Obstacle } from './rustc-command.ts'
 
 /** What the allocator and the check for stack overflows read. */
@@ -63,7 +63,7 @@ export function areVariablesKnown(crate: Crate, log: ObserverLog): boolean {
   return isPassedOn && macroWithoutTraps(crate, log) === undefined
 }
 
-export function macroVariables(crate: Crate, log: ObserverLog): readonly CrateInput[] {
+export function macroVariables(crate: Crate, log: ObserverLog): readonly ListedInput[] {
   return reportsOf(crate, log, 'variable').map(({ detail }) => `variable:${detail}` as const)
 }
 

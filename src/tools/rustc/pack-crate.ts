@@ -10,9 +10,9 @@ import type { Packed } from '../../execution/remote/shipment.ts'
 import { totalBytes } from '../../toolchain/shipping/inventory.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
-import { findAssemblerInput, jobSources, outputPaths } from './crate.ts'
+import { findAssemblerInput, outputPaths } from './crate.ts'
 import { depInfoAt, hashedFile } from './crate-files.ts'
-import { listedInputs, watchInputs } from './crate-result.ts'
+import { listedInputs } from './crate-result.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
 import { secretAmong } from './secrets.ts'
@@ -30,7 +30,6 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
   const { table, privacy } = components
   const { call, cwd, command, toolchain } = crate
   const { args } = call.hello
-  watchInputs(crate)
   const depFile = await listSources(components, crate)
   if (depFile === undefined) return 'preprocess-failed'
   const info = parseDepInfo(depFile)
@@ -46,7 +45,7 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
   if (originals === undefined) return 'extra-input'
   if (originals.length > COMPILE_FILES_MAX / 2 || totalBytes(originals) > INPUT_MAX_BYTES) return 'input-too-large'
   const paths = originals.map(({ path }) => path)
-  const isPrivate = privacy.ofJob(jobSources(crate, paths))
+  const isPrivate = privacy.ofJob({ call, action: { command: call.hello, inputs: undefined, origins: paths } })
   if (isPrivate !== undefined) return isPrivate
 
   // rustc does not resolve the paths of sources, so each goes where its path leads without symbolic links.

@@ -5,11 +5,12 @@ import { bytesOf, loaded } from '../../base/data/content.ts'
 import type { Accepted, RemotePlan } from '../../contract/action.ts'
 import type { RemoteResult } from '../../execution/remote/remote-result.ts'
 import { readArchive } from '../../toolchain/formats/archive.ts'
+import type { ObservedAction } from '../shared/observed/observed-action.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
-import type { CrateKey } from './crate-key.ts'
-import { listedInputs, placeInCache, storedForm } from './crate-result.ts'
+import { hashedFile } from './crate-files.ts'
+import { identifyCrate, storedForm } from './crate-result.ts'
 import { parseDepInfo } from './dep-info.ts'
 import { metadataNotice, quietCommand } from './notices.ts'
 import type { PackedCrate } from './pack-crate.ts'
@@ -19,16 +20,16 @@ import { packCrate } from './pack-crate.ts'
 export class RemoteCrate {
   readonly #components: RustcComponents
   readonly #crate: Crate
-  readonly #looked: CrateKey
+  readonly #observed: ObservedAction
   #preparing: Promise<LocalReason | undefined> | undefined
   #packed: PackedCrate | undefined
   /** The metadata that cargo has been told of. */
   announced: Uint8Array | undefined
 
-  constructor(components: RustcComponents, crate: Crate, looked: CrateKey) {
+  constructor(components: RustcComponents, crate: Crate, observed: ObservedAction) {
     this.#components = components
     this.#crate = crate
-    this.#looked = looked
+    this.#observed = observed
   }
 
   readonly plan: RemotePlan = {
@@ -47,6 +48,7 @@ export class RemoteCrate {
   }
 
   async #pack(): Promise<LocalReason | undefined> {
+    this.#observed.watchInputs()
     const packed = await packCrate(this.#components, this.#crate)
     if (typeof packed === 'string') return packed
     this.#packed = packed
@@ -89,13 +91,13 @@ export class RemoteCrate {
       return 'remote-printed'
     const { sent } = this.#packed
     const crates = new Set(crate.dependencies.files)
-    const sources = sent.flatMap(({ path }) => (crates.has(path) ? [] : (`file:${path}` as const)))
-    const place = await placeInCache(this.#components, crate, this.#looked, {
-      result,
-      inputs: [...listedInputs(crate, info), ...sources],
-      sent,
-    })
-    return 'reason' in place ? { result, readFrom: undefined } : { ...place, result, readFrom: 'copies' }
+    const sources = sent.filter(({ path }) => !crates.has(path))
+    const inputs = sources.map(({ path }) => `file:${path}` as const)
+    const identity = await identifyCrate(this.#components, crate, this.#observed, { result, inputs })
+    // The key has to describe the files that the peer was sent.
+    const now = await Promise.all(sources.map(({ path }) => hashedFile(this.#components.table, path)))
+    const isStorable = !('reason' in identity) && isDeepStrictEqual(now, sources)
+    return isStorable ? { identity, result, readFrom: 'copies' } : { result, readFrom: undefined }
   }
 }
 

@@ -1,4 +1,3 @@
-import assert from 'node:assert'
 import { basename } from 'node:path'
 import type { LocalReason } from '../../action/local-reason.ts'
 import { isShown, NOTHING_MORE } from '../../action/shown-paths.ts'
@@ -11,16 +10,16 @@ import type { Call } from '../../execution/calls/call.ts'
 import { hasOtherView } from '../../execution/calls/call.ts'
 import { leaveToCompiler, VERBATIM_READER, writeFiles } from '../../execution/planning/delivery.ts'
 import type { CostSample } from '../../scheduler/placing/job-costs.ts'
+import { lookUpObserved, type ObservedAction } from '../shared/observed/observed-action.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { findCrate, outputPaths } from './crate.ts'
 import { crateComparison } from './crate-comparison.ts'
 import { targetFolderOf } from './crate-folders.ts'
-import type { CrateKey } from './crate-key.ts'
-import { findKey, namesOf } from './crate-key.ts'
-import { deliveredForm, messageFormat, modeIn, watchInputs } from './crate-result.ts'
+import { deliveredForm, messageFormat, modeIn } from './crate-result.ts'
 import { compileCrate } from './local-run.ts'
 import { quietCommand } from './notices.ts'
+import { observedCrate, originsOf } from './observed-crate.ts'
 import { RemoteCrate } from './remote-crate.ts'
 import type { Obstacle } from './rustc-command.ts'
 import { parseRustcCommand } from './rustc-command.ts'
@@ -57,17 +56,16 @@ async function plan(components: RustcComponents, call: Call): Promise<Planned | 
   if ('reason' in crate) return untouchedCrate(call, crate)
   const secret = inheritedSecret(components, crate)
   if (secret !== undefined) return untouchedCrate(call, secret)
-  const looked = await findKey(components, crate, launcher.closed)
+  const observed = await lookUpObserved(components, observedCrate(components, crate), launcher.closed)
   call.times.treeMs = components.clock.now() - call.began.now
-  return planCrate(components, crate, looked)
+  return planCrate(components, crate, observed)
 }
 
-function planCrate(components: RustcComponents, crate: Crate, looked: CrateKey): Planned {
-  const { call, cwd, command, toolchain, origins } = crate
+function planCrate(components: RustcComponents, crate: Crate, observed: ObservedAction): Planned {
+  const { call, cwd, command, toolchain } = crate
   const { args } = call.hello
-  const size = { source: inFolder(cwd, command.outputs[0]), bytes: 1, prior: COST }
   const localReason = whyLocal(crate) ?? (hasSecretCfg(components, crate) ? 'private-variable' : undefined)
-  const remote = new RemoteCrate(components, crate, looked)
+  const remote = new RemoteCrate(components, crate, observed)
   const format = messageFormat(command)
   return {
     kind: 'action',
@@ -75,14 +73,14 @@ function planCrate(components: RustcComponents, crate: Crate, looked: CrateKey):
     isCompile: true,
     runsResults: true,
     action: {
-      command: { toolchain: toolchain.id, args, cwd, env: [], outputs: command.outputs },
+      // The first output shows that a compile succeeded, and rustc writes the dependency file even if it fails.
+      command: { toolchain: toolchain.id, args, cwd, env: [], outputs: command.outputs.toReversed() },
       inputs: undefined,
       outputs: [],
-      // The first one shows that a compile succeeded, and rustc writes the dependency file even if it fails.
       localOutputs: outputPaths(command).toReversed(),
-      origins: [...origins, ...namesOf(crate, looked.inputs, 'file')],
-      size,
-      identity: looked,
+      origins: originsOf(crate, observed.looked.inputs),
+      size: { source: inFolder(cwd, command.outputs[0]), bytes: 1, prior: COST },
+      identity: observed.looked,
     },
     // A second attempt beside the first would replace the metadata while other crates read it, so there is no hedging.
     policy: {
@@ -94,15 +92,13 @@ function planCrate(components: RustcComponents, crate: Crate, looked: CrateKey):
     },
     reader: { ...VERBATIM_READER, format, ownFormat: format },
     remote: remote.plan,
-    comparison: crateComparison(components, crate, looked),
+    comparison: crateComparison(components, crate, observed),
     caching: {
-      watchInputs: () => watchInputs(crate),
+      watchInputs: () => observed.watchInputs(),
       objection: async ({ identity }) => (identity ? undefined : UNPROVEN),
     },
-    runLocally({ direct }) {
-      assert(direct !== undefined, 'a crate is planned only for a launcher')
-      return compileCrate(components, crate, { ...direct, looked, size, isAnnounced: remote.announced !== undefined })
-    },
+    runLocally: (runner) =>
+      compileCrate(components, crate, { observed, runner, isAnnounced: remote.announced !== undefined }),
     async deliver(launcher, { result, exitCode }, note) {
       if (result.outputs.size !== command.outputs.length) return false
       // Written again, the metadata would be newer than the crates that were compiled from it.

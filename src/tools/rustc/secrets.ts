@@ -1,12 +1,11 @@
 import { basename } from 'node:path'
 import { inFolder } from '../../base/paths/file-name.ts'
+import { type ListedInput, namesAmong } from '../shared/input-lists.ts'
 import { instructions } from './build-script.ts'
 import type { RustcComponents } from './components.ts'
 import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
 import { depInfoAt, hashedFile, suffixesAt } from './crate-files.ts'
-import type { CrateInput } from './crate-key.ts'
-import { namesOf } from './crate-key.ts'
 import { stemOf } from './dependencies.ts'
 import { isHarmless } from './harmless-values.ts'
 import type { Obstacle } from './rustc-command.ts'
@@ -18,11 +17,11 @@ import { isPublic } from './variables.ts'
 export function secretAmong(
   components: RustcComponents,
   crate: Crate,
-  inputs: readonly CrateInput[],
+  inputs: readonly ListedInput[],
 ): string | undefined {
   const { env } = crate.call
   const ofScript = instructions(components.table, env, 'rustc-env')
-  return namesOf(crate, inputs, 'variable').find((name) => {
+  return namesAmong(inputs, 'variable').find((name) => {
     const value = env.get(name)
     if (!value) return false
     return ofScript.includes(`${name}=${value}`) ? mayBeSecret(components, crate, value) : !isPublic(name)

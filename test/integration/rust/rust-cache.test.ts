@@ -242,6 +242,7 @@ suite('the cache for Rust', { skip }, () => {
     project.env['TOKEN'] = 'very-secret-value'
     const places = { lib: 'private-variable', top: 'private-variable' }
     await project.expectAlike([places, places])
+    await flushNodes(mesh)
     assert.equal((await project.run('grep -r -l -D skip "$TOKEN" "$HG_HOME"')).stdout, '')
   })
 

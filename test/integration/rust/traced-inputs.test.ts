@@ -12,15 +12,17 @@ import { parseLog } from '../../../src/observer/observer-log.ts'
 import { findInPath } from '../../../src/toolchain/toolchain-driver.ts'
 import { ToolchainRegistry } from '../../../src/toolchain/toolchain-registry.ts'
 import { kindOf } from '../../../src/tools/registry.ts'
+import { judgeLog } from '../../../src/tools/rustc/access-rules.ts'
 import type { RustcClientComponents } from '../../../src/tools/rustc/components.ts'
 import { rustcComponents } from '../../../src/tools/rustc/components.ts'
 import { findCrate, outputPaths } from '../../../src/tools/rustc/crate.ts'
-import { splitInput } from '../../../src/tools/rustc/crate-key.ts'
 import { listedInputs } from '../../../src/tools/rustc/crate-result.ts'
 import { parseDepInfo } from '../../../src/tools/rustc/dep-info.ts'
-import { observedInputs } from '../../../src/tools/rustc/observation.ts'
+import { observedCrate } from '../../../src/tools/rustc/observed-crate.ts'
 import { parseRustcCommand } from '../../../src/tools/rustc/rustc-command.ts'
 import { behindRustup } from '../../../src/tools/rustc/rustc-identity.ts'
+import { kindAndName } from '../../../src/tools/shared/input-lists.ts'
+import { listedPaths } from '../../../src/tools/shared/observed/observed-paths.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { isHarmless } from '../oracle/harmless-files.ts'
 import { NO_STRACE, type TracedFile, tracedFiles, withoutLinks } from '../oracle/traced-files.ts'
@@ -89,13 +91,15 @@ async function unaccountedFiles(cwd: string, name: string): Promise<readonly str
   const argv = [crate.toolchain.driver, ...args]
   const log = join(root, `${name}.log`)
   execFileSync(`${DIST}/observe`, [log, `${DIST}/observe.so`, ...argv], { cwd, env, stdio: 'pipe' })
-  const observed = observedInputs(components, crate, parseLog(readFileSync(log), cwd))
+  const described = observedCrate(components, crate)
+  const observed = judgeLog(components, crate, described, parseLog(readFileSync(log), cwd))
   assert.ok(!('reason' in observed), JSON.stringify(observed))
   const listed = listedInputs(crate, parseDepInfo(readFileSync(outputPaths(command)[0] ?? '')))
-  const keyed = [...listed, ...observed].flatMap((input) => {
-    const [kind, name] = splitInput(crate, input)
+  const paths = listedPaths(node.table, described, observed.accesses, node.table.passes.begin())
+  const keyed = [...listed, ...paths].flatMap((input) => {
+    const [kind, name] = kindAndName(input)
     if (kind === 'program') return env.PATH.split(':').map((folder: string) => join(folder, name))
-    return kind === 'file' ? name : []
+    return kind === 'file' || kind === 'place' ? name : []
   })
   const known = [...keyed, ...crate.files.map(({ path }) => path), ...toolchains.partsOf(crate.toolchain)]
   // Unless it links, rustc takes only the metadata from a library, which is the same as in the `.rmeta` file.

@@ -12,6 +12,7 @@ import type { PeerId } from '../../../protocols/mesh.ts'
 import { objectState } from '../../../toolchain/formats/object-formats.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { namesAmong } from '../../shared/input-lists.ts'
+import { identifyCompile } from '../../shared/observed/compile-rules.ts'
 import type { Observation, ObservedAction } from '../../shared/observed/observed-action.ts'
 import { inputAccesses } from '../../shared/observed/observed-paths.ts'
 import { namesProcessor } from '../../shared/observed/processor.ts'
@@ -195,6 +196,6 @@ async function confirmed(
   if (!printsOnlyDiagnostics({ stdout, stderr })) return 'remote-printed'
   const result = { outputs: new Map([...all].filter(([path]) => path !== OBSERVER_LOG)), stdout, stderr }
   const whole = { accesses: [...baseline.accesses, ...accesses], variables: [...baseline.variables, ...variables] }
-  const identity = await observed.identify(result, { ...baseline, ...whole })
+  const identity = await identifyCompile(table, observed, result, { ...baseline, ...whole })
   return 'reason' in identity ? 'inputs-changed' : { result, identity, readFrom: 'copies' }
 }

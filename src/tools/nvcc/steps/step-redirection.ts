@@ -53,7 +53,7 @@ export class StepRedirection {
   }
 
   /** The changes that bring the steps of a call without such an obstacle to the node. */
-  ofSteps(call: Call, scanned: ScannedCall, steps: Steps): RunChanges {
+  redirectSteps(call: Call, scanned: ScannedCall, steps: Steps): RunChanges {
     const running = new RunningCall(this.#components, this.#memory, { call, scanned, slot: steps.slot })
     const { files, links } = scanned.shipment.tree
     const origins = [...files, ...links, ...scanned.command.optionsFiles].map(({ path }) => path)
@@ -66,7 +66,7 @@ export class StepRedirection {
     if (hostSourcesAmong(readArguments(call.hello.args)).length === 0) return undefined
     if (hasOtherView(this.#components, call) || this.#obstacle(call) !== undefined) return undefined
     return (runner, { slot, accept }) => {
-      const server = hostSourceServer(this.#components, { call, slot, writing: runner.direct?.writing })
+      const server = hostSourceServer(this.#components, { call, slot, writing: runner.writing })
       return runner.run(this.#redirecting(call, accept(server)))
     }
   }
@@ -79,7 +79,8 @@ export class StepRedirection {
     if (/[\s:$]/.test(this.#library)) return this.#library
     if (hello.compiler.includes('=')) return hello.compiler
     return (
-      [this.#library, ENV_PROGRAM].find((path) => !disk.exists(path)) ?? (this.#hasScript() ? undefined : this.#script)
+      [this.#library, ENV_PROGRAM].find((path) => !disk.exists(path)) ??
+      (this.#ensureScript() ? undefined : this.#script)
     )
   }
 
@@ -92,7 +93,7 @@ export class StepRedirection {
     return { command: (argv) => [ENV_PROGRAM, ...variables, parent, hello.compiler, ...argv.slice(1)] }
   }
 
-  #hasScript(): boolean {
+  #ensureScript(): boolean {
     const isWritten = () => disk.read(this.#script)?.toString() === SCRIPT.text
     if (isWritten()) return true
     ifThere(() => {

@@ -1,68 +1,78 @@
 import { dirname } from 'node:path'
 import { AgingMap } from '../../../base/collections/aging-map.ts'
 import { oncePerObject } from '../../../base/collections/memoize.ts'
-import { asBuffer } from '../../../base/data/bytes.ts'
-import { bytesOf } from '../../../base/data/content.ts'
-import { ACTION_PRINTED_MAX_BYTES } from '../../../base/limits/cache-limits.ts'
-import { isPrecompiledName } from '../../../base/paths/file-name.ts'
-import type { CompileResult } from '../../../cache/compile-result.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
-import { pathsIn } from '../../../cache/inputs/input-paths.ts'
+import { type InputPath, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { findManifest } from '../../../cache/manifests.ts'
 import { NOT_SHARED } from '../../../cache/sharing.ts'
 import { type Uncached, uncachedFor } from '../../../cache/uncached.ts'
-import { type Fact, LARGE_SCAN_MIN_BYTES, type PathTable } from '../../../inputs/path-table.ts'
-import { type Access, isOfKernel, type ObserverLog } from '../../../observer/observer-log.ts'
+import { noting, waitUnnoted } from '../../../inputs/dependencies.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
+import type { Access } from '../../../observer/observer-log.ts'
 import {
-  followLists,
-  keyAfterRun,
+  decodeInputs,
   LISTED_INPUTS_MAX,
   type ListedInput,
   type ListedKey,
+  listAt,
   namesAmong,
 } from '../input-lists.ts'
-import { type ObservedCode, observedCode } from './observed-code.ts'
-import type { ObservedCommand, ObservingComponents } from './observed-command.ts'
+import type { ObservedCode } from './observed-code.ts'
+import type { KeyComponents, ObservedCommand } from './observed-command.ts'
 import { observedKey } from './observed-key.ts'
-import { entryAt, foundAt, inputAccesses, listedPaths } from './observed-paths.ts'
+import { foundAt, type InputAccess, listedPaths } from './observed-paths.ts'
 
-/** All that a run took in. */
+// The inputs of an observed command are known only after it has run. So the cache holds their list under the key of what
+// was known before, and the result under a key that also covers the listed inputs. If a later run needs inputs that the list
+// lacks, its own list is stored under the key at which its lookup ended. No entry ever has to be replaced.
+//
+// A list is never trusted: it only leads to a key, which covers all that it names as that is now. A result gets a key only
+// if every path is still as the observer saw it, and no input has changed since the call began. Every access counts, unless
+// a rule of the tool says otherwise. Spec: docs/development/observed-compiles.md
+
+/** All that a compiler's run took in. */
 export interface Observation extends ObservedCode {
   readonly accesses: readonly Access[]
 }
 
+const LISTS_MAX = 4
+
 /** Follows the cache's lists of inputs to the key under which an observed command's result would be. */
 export async function lookUpObserved(
-  components: ObservingComponents,
+  components: KeyComponents,
   command: ObservedCommand,
   signal: AbortSignal,
 ): Promise<ObservedAction> {
   const { table, cache, privacy, settings } = components
-  const { call } = command
+  const { call, relocation, originsOf = (inputs) => namesAmong(inputs, 'file') } = command
+  const findList = (at: ListedKey) => {
+    const action = { command: call.hello, inputs: undefined, origins: originsOf(at.inputs) }
+    const allowed = privacy.destinationsOf({ call, action })
+    if (at.isLocal || typeof allowed === 'string') return findManifest(cache, listAt(at), NOT_SHARED, signal)
+    // A stranger's list could name any file, and the next lookup would show that stranger a digest of it.
+    const replicas = allowed.replicas && Boolean(settings.meshKey || command.takesListsInOpenMesh)
+    return findManifest(cache, listAt(at), { ...allowed, replicas }, signal)
+  }
   const pass = table.passes.begin()
-  const looked = await followLists({
-    cache,
-    keyOf: (inputs) => observedKey(components, command, inputs, pass),
-    findList(list, { inputs, isLocal }) {
-      const action = { command: call.hello, inputs: undefined, origins: namesAmong(inputs, 'file') }
-      const allowed = privacy.destinationsOf({ call, action })
-      if (isLocal || typeof allowed === 'string') return findManifest(cache, list, NOT_SHARED, signal)
-      // A stranger's list could name any file, and the next lookup would show that stranger a digest of it.
-      return findManifest(cache, list, { ...allowed, replicas: allowed.replicas && Boolean(settings.meshKey) }, signal)
-    },
-  })
+  let looked = await observedKey(components, command, [], pass)
+  for (let lists = 0; lists < LISTS_MAX && !cache.has(looked.key); lists += 1) {
+    const inputs = decodeInputs(await waitUnnoted(() => findList(looked)))
+    if (inputs === undefined) break
+    noting()?.results.set(listAt(looked).key, !looked.isLocal) // The result is of no use to others without it.
+    looked = await observedKey(components, command, relocation ? inputs.map(relocation.restored) : inputs, pass)
+  }
   return new ObservedAction(components, command, looked)
 }
 
 /** Finds the key of an observed command's result, once it has run. */
 export class ObservedAction {
-  readonly #components: ObservingComponents
+  readonly #components: KeyComponents
   readonly #check: InputCheck
   readonly command: ObservedCommand
   /** Where its lookup has ended. */
   readonly looked: ListedKey
 
-  constructor(components: ObservingComponents, command: ObservedCommand, looked: ListedKey) {
+  constructor(components: KeyComponents, command: ObservedCommand, looked: ListedKey) {
     this.#components = components
     this.#check = new InputCheck(components, command.call.began)
     this.command = command
@@ -71,115 +81,70 @@ export class ObservedAction {
 
   /** Call this before it runs. */
   watchInputs(): void {
-    const { call, source, outputs, directories } = this.command
-    const files = [source, ...outputs, ...namesAmong(this.looked.inputs, 'file')]
-    const watched = new Set([
-      '.',
-      ...directories,
-      ...busyDirectories(this.#components.table).values(),
-      ...files.map((path) => dirname(path)),
-    ])
-    this.#check.watch({
-      files: [],
-      probed: pathsIn(
-        call.hello.cwd,
-        Array.from(watched, (each) => `${each}/*`),
-      ),
-    })
+    const { call, source, outputs, directories, files = [] } = this.command
+    const paths = [source, ...outputs, ...files.map(({ path }) => path), ...namesAmong(this.looked.inputs, 'file')]
+    const busy = busyDirectories(this.#components.table).values()
+    const watched = new Set(['.', ...directories, ...busy, ...paths.map((path) => dirname(path))])
+    const entries = Array.from(watched, (directory) => `${directory}/*`)
+    this.#check.watch({ files: [], probed: pathsIn(call.hello.cwd, entries) })
   }
 
-  /** What a run on this machine took in, or why its result must not be stored. */
-  examine(log: ObserverLog): Observation | Uncached {
-    const { privacy } = this.#components
-    const { call } = this.command
-    const opened = log.accesses.filter(
-      ({ kind, found, path }) => kind === 'open' && found === 'file' && !isOfKernel(path),
-    )
-    // Its outputs inherit this even if they are not stored.
-    privacy.ofFilesRead(
-      call,
-      opened.map(({ path }) => path),
-    )
-    if (!log.isComplete) return { reason: log.accesses.length === 0 ? 'tracing-refused' : 'unobserved' }
-    const accesses = inputAccesses(log, this.command)
-    if ('reason' in accesses) return accesses
-    const code = observedCode(this.command, log)
-    return 'reason' in code ? code : { ...code, accesses }
-  }
-
-  /** The key for a result. Returns a reason if the result is unfit, or the inputs are no longer as they were observed. */
+  /**
+   * The key for the result of a run with these accesses, or a reason if the inputs are no longer as they were. `further`
+   * adds the inputs that the tool has learned of in other ways.
+   */
   async identify(
-    result: CompileResult,
-    { accesses, variables, seesTimes, seesTerminal }: Observation,
+    accesses: readonly InputAccess[],
+    further: (paths: readonly ListedInput[], pass: number) => readonly ListedInput[],
   ): Promise<ListedKey | Uncached> {
     const { table } = this.#components
-    const { call, outputs } = this.command
-    const objection = objectionTo(result, outputs)
-    if (objection !== undefined) return objection
+    const { call, files = [] } = this.command
     const pass = table.passes.begin()
     const changed = accesses.find(({ found, path }) => found !== foundAt(table, path, pass))
     if (changed !== undefined) return { reason: 'changed', cause: changed.path }
-
     const paths = listedPaths(table, this.command, accesses, pass)
-    const files = namesAmong(paths, 'file')
-    const timed =
-      seesTimes || this.command.recordsTimes || files.some((path) => this.#comparesTimes(path, pass)) ? files : []
-    const needed = new Set<ListedInput>([...paths, ...variables, ...timed.map((path) => `times:${path}` as const)])
-    if (seesTerminal) needed.add('terminal:stderr')
+    const added = further(paths, pass)
+    const needed = new Set([...paths, ...added])
     if (needed.size > LISTED_INPUTS_MAX) return { reason: 'inputs-unknown' }
-    const key = await keyAfterRun(
-      (inputs) => observedKey(this.#components, this.command, inputs, pass),
-      this.looked,
-      needed,
+    const key = await this.#keyCovering(needed, pass)
+    for (const { path, digest } of files)
+      if ((await table.digest(table.file(path)))?.digest !== digest) return { reason: 'changed', cause: path }
+
+    // A path that was absent when the run looked, and is absent now, needs no further proof. But a plugin may read links.
+    const links = accesses.filter(
+      ({ found, path, isOfPlugin }) => isOfPlugin || (found === 'folder' && table.lstat(path)?.link !== undefined),
     )
-    // A path that was absent when the run looked, and is absent now, needs no further proof.
-    const directories = accesses.flatMap(({ found, path }) => (found === 'folder' ? path : []))
+    const inCwd = (names: readonly string[]) => pathsIn(call.hello.cwd, names)
+    const hashed = inCwd(files.map(({ path }) => path)).map((input) => allowingHardLinks(table, input))
     const doubt = await this.#check.doubt({
-      files: pathsIn(call.hello.cwd, namesAmong(paths, 'file', 'times')),
-      probed: pathsIn(
-        call.hello.cwd,
-        directories.filter((path) => table.lstat(path)?.link !== undefined),
-      ),
-      examined: pathsIn(call.hello.cwd, namesAmong(paths, 'names')),
+      files: [...inCwd([...new Set(namesAmong(needed, 'file', 'times'))]), ...hashed],
+      probed: inCwd([...links.map(({ path }) => path), ...namesAmong(added, 'place')]),
+      examined: inCwd(namesAmong(needed, 'names', 'entries', 'metadata')),
     })
     if (doubt?.path && table.typeOf(doubt.path) === 'folder') busyDirectories(table).set(doubt.path, doubt.path)
     return uncachedFor(doubt) ?? key
   }
 
-  /** Whether a file makes the compiler look at the times of other files. */
-  #comparesTimes(path: string, pass: number): boolean {
-    const { table } = this.#components
-    const entry = entryAt(table, path, pass)
-    if (isPrecompiledName(path) || path.endsWith('.pcm')) return true
-    const isLarge = (entry.stat?.size ?? 0) >= LARGE_SCAN_MIN_BYTES
-    if (isLarge && table.head(path, 4).toString('latin1') === '\x7fELF') return false
-    return isLarge || table.fact(entry, COMPARES_TIMES) !== false
+  /** If the lookup has not covered all of `needed`, the key has a manifest that leads later lookups from there to it. */
+  async #keyCovering(needed: ReadonlySet<ListedInput>, pass: number): Promise<ListedKey> {
+    const { command, looked } = this
+    const { relocation } = command
+    const covered = new Set(looked.inputs)
+    if ([...needed].every((input) => covered.has(input)))
+      return observedKey(this.#components, command, looked.inputs, pass)
+    const list = Array.from(needed, (input) => relocation?.stored(input) ?? input).sort()
+    const key = await observedKey(this.#components, command, relocation ? list.map(relocation.restored) : list, pass)
+    return { ...key, manifest: () => ({ ...listAt(looked), bytes: Buffer.from(JSON.stringify(list)) }) }
   }
+}
+
+/** A new hard link changes a file's ctime. For a file whose digest was compared too, the mtime is proof enough. */
+function allowingHardLinks(table: PathTable, input: InputPath): InputPath {
+  const stat = table.stat(input.path)
+  if (typeof stat !== 'object') return input
+  return { ...input, stat: { ...stat, ctimeMs: Math.min(stat.ctimeMs, stat.mtimeMs) } }
 }
 
 /** Directories of generated headers, to which a build writes all the time. Only watching them proves that they stay in place. */
 const busyDirectories = oncePerObject((_table: PathTable) => new AgingMap<string, string>(BUSY_DIRECTORIES_MAX / 2))
 const BUSY_DIRECTORIES_MAX = 256
-
-/** The start of a precompiled header or module, which records the times of its sources. */
-const PRECOMPILED = /^(?:CPCH|gpch)/
-
-const COMPARES_TIMES: Fact<boolean> = {
-  of: (bytes) =>
-    PRECOMPILED.test(bytes.toString('latin1', 0, 4)) ||
-    (bytes.includes('dependency') &&
-      !bytes.includes(0) &&
-      /\b(?:GCC|clang)[\s\\]+dependency\b/.test(bytes.toString('latin1'))),
-  keptMax: LISTED_INPUTS_MAX,
-}
-
-/** A line of a report on times. Diagnostics have a position, and the lines that they quote have a margin. */
-const TIME_REPORT = /^(?!.*(?::\d+:|\|)).*\b(?:wall|elapsed|execution time|total time)\b/im
-
-function objectionTo({ outputs, stdout, stderr }: CompileResult, [main = '']: readonly string[]): Uncached | undefined {
-  const bytes = bytesOf(outputs.get(main))
-  if (bytes === undefined || PRECOMPILED.test(asBuffer(bytes).toString('latin1', 0, 4)))
-    return { reason: 'outputs-unclear' }
-  if (stdout.length > ACTION_PRINTED_MAX_BYTES) return { reason: 'prints-much' }
-  return TIME_REPORT.test(Buffer.concat([stdout, stderr]).toString()) ? { reason: 'reports-times' } : undefined
-}

@@ -4,10 +4,12 @@ import { getOrInsert } from '../../../base/collections/memoize.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { type ActionKey, encodeList } from '../../../cache/digest.ts'
-import { noting } from '../../../inputs/dependencies.ts'
-import { findInCallPath } from '../../../toolchain/call-path.ts'
+import { noting, unnoted } from '../../../inputs/dependencies.ts'
+import type { FileEntry } from '../../../inputs/entries.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
+import { directoriesWith, findInCallPath } from '../../../toolchain/call-path.ts'
 import { kindAndName, type ListedInput, type ListedKey, namesAmong } from '../input-lists.ts'
-import type { ObservedCommand, ObservingComponents } from './observed-command.ts'
+import type { KeyComponents, ObservedCommand } from './observed-command.ts'
 import { entryAt, realPathFinder } from './observed-paths.ts'
 
 // A call record repeats the result of this key without computing it. So all that goes into the key is read through the path
@@ -20,22 +22,26 @@ const UNREPORTED_VARIABLES = ['LD_LIBRARY_PATH', 'GCONV_PATH']
 
 /** The key of an observed command, with these inputs as they are in `pass`. */
 export async function observedKey(
-  components: ObservingComponents,
+  components: KeyComponents,
   command: ObservedCommand,
   inputs: readonly ListedInput[],
   pass: number,
 ): Promise<ListedKey> {
-  const { call, toolchain, source, outputs, facts } = command
-  const { compiler, calledAs = compiler, args, cwd, stderrIsTerminal } = call.hello
-  const always = [`file:${inFolder(cwd, source)}`, `place:${cwd}`] as const
+  const { call, toolchain, source, outputs, facts, relocation, files: known = [] } = command
+  const { cwd, stderrIsTerminal } = call.hello
+  const keyed = relocation?.keyed ?? call.hello
+  const { compiler, calledAs = compiler, args } = keyed
+  const always = relocation ? [] : ([`file:${inFolder(cwd, source)}`, `place:${cwd}`] as const)
   const { files, pathStates } = await stateOfInputs(components, command, new Set([...always, ...inputs]), pass)
   const variables = namesAmong(inputs, 'variable')
   if (variables.includes('HG_BUILD')) noting()?.addObstacle('it reads the ID of its build')
   const hashed = (name: string) => `${name}=${sha256(JSON.stringify([call.env.get(name)]))}`
-  const env = [...UNREPORTED_VARIABLES, ...variables].map(hashed)
-  const tree = Tree.of({ files })
+  const env = [...(relocation?.keyed.env ?? UNREPORTED_VARIABLES.map(hashed)), ...variables.map(hashed)]
+  const moved = (file: TreeFile) =>
+    relocation ? { ...file, path: relocation.shown(file.path), mtimeSeconds: 0 } : file
+  const tree = Tree.of({ files: [...known, ...files].map(moved) })
   const lists = [
-    [ENCODING, toolchain.id, compiler, calledAs, cwd],
+    [ENCODING, toolchain.id, compiler, calledAs, keyed.cwd],
     args,
     env,
     facts,
@@ -43,45 +49,57 @@ export async function observedKey(
   ]
   const unusual = variables.filter((name) => call.env.get(name) && !command.isPublic(name))
   const isPrivate = unusual.length > 0
+  const names = relocation?.names ?? outputs
+  // A lookup that finds no list knows no variables, and must not blame those that every compiler reads.
+  const explained = relocation ? { env, hasNoHeaders: true } : { env: unusual.map(hashed) }
   // Only stderr is stored for each format.
   const suitsTerminal = ({ stdout }: { readonly stdout: Uint8Array }) => stdout.length === 0 || !stderrIsTerminal
   return {
     key: sha256(lists.map(encodeList).join('')) as ActionKey,
-    names: outputs,
+    names,
     isLocal: isPrivate,
     toStored: (result) => (suitsTerminal(result) ? { ...result, ...(isPrivate && { isPrivate }) } : undefined),
     fromStored: (result) => (suitsTerminal(result) ? result : undefined),
-    // A lookup that finds no list knows no variables, and must not blame those that every compiler reads.
-    description: { toolchain: toolchain.id, compiler, cwd, args, env: unusual.map(hashed), tree, pathStates },
-    step: { cwd, source, output: outputs[0] ?? '' },
+    description: { toolchain: toolchain.id, compiler, cwd, args, tree, pathStates, ...explained },
+    step: { cwd, source, output: names[0] ?? '' },
     inputs,
   }
 }
 
 /** The files among some inputs, and a digest of all else that counts of their paths. */
-export async function stateOfInputs(
-  { table, toolchains }: Pick<ObservingComponents, 'table' | 'toolchains'>,
-  { call, toolchain, mayStart }: Pick<ObservedCommand, 'call' | 'toolchain' | 'mayStart'>,
+async function stateOfInputs(
+  { table, toolchains }: Pick<KeyComponents, 'table' | 'toolchains'>,
+  { call, toolchain, mayStart, relocation }: Pick<ObservedCommand, 'call' | 'toolchain' | 'mayStart' | 'relocation'>,
   inputs: Iterable<ListedInput>,
   pass: number,
 ): Promise<{ readonly files: readonly TreeFile[]; readonly pathStates: string }> {
   const realPath = realPathFinder(table)
   // The toolchain's ID covers their contents.
-  const parts = new Set(toolchains.partsOf(toolchain).map((path) => realPath(table.lookup(path, pass))))
+  const parts = new Set(
+    (relocation ? [] : toolchains.partsOf(toolchain)).map((path) => realPath(table.lookup(path, pass))),
+  )
+  const programs = (name: string) =>
+    relocation
+      ? directoriesWith(name, call.env, call.hello.cwd).map(relocation.stored)
+      : findInCallPath(name, call.env, call.hello.cwd)
   const firstNames = new Map<string, string>()
   const files: TreeFile[] = []
   const states: unknown[] = []
   for (const input of inputs) {
     const [kind, path] = kindAndName(input)
-    states.push(input)
-    if (kind === 'program') states.push(findInCallPath(path, call.env, call.hello.cwd))
+    states.push(relocation?.stored(input) ?? input)
+    if (kind === 'path') states.push(path)
+    if (kind === 'program') states.push(programs(path))
     if (kind === 'terminal') states.push(call.hello.stderrIsTerminal || call.hello.stdoutIsTerminal === true)
-    if (kind === 'program' || kind === 'variable' || kind === 'terminal') continue
+    if (kind === 'path' || kind === 'program' || kind === 'variable' || kind === 'terminal') continue
     const entry = entryAt(table, path, pass)
     const { state, stat } = entry
-    const real = state === 'absent' ? '' : realPath(entry)
-    states.push(state, real)
+    const real = state === 'absent' || relocation ? '' : realPath(entry)
+    states.push(state, relocation ? linkTarget(table, entry) : real)
     if (kind === 'names') states.push(table.namesIn(path).toSorted())
+    if (kind === 'entries')
+      states.push(table.entriesIn(path).map((each) => [each.name, each.isFile(), each.isDirectory()]))
+    if (kind === 'metadata') states.push(metadataOf(table, path))
     if (stat === undefined || parts.has(real)) continue
     if (mayStart(path) && !table.isExecutable(path)) states.push('not executable') // A driver passes over it.
     if (kind === 'times') {
@@ -90,10 +108,23 @@ export async function stateOfInputs(
     }
     if (kind !== 'file') continue
     // `#pragma once` takes hard links for one file.
-    states.push(getOrInsert(firstNames, `${stat.dev} ${stat.ino}`, () => path))
+    if (!relocation) states.push(getOrInsert(firstNames, `${stat.dev} ${stat.ino}`, () => path))
     const content = await table.digest(entry)
     if (content !== undefined) files.push({ path, ...content, mtimeSeconds: Math.floor(stat.mtimeMs / 1000) })
     else states.push(stat)
   }
   return { files, pathStates: sha256(JSON.stringify(states)) }
+}
+
+/** The text of a symlink, even of one that leads nowhere. */
+function linkTarget(table: PathTable, { path, state, stat }: FileEntry): string | undefined {
+  if (state !== 'folder') return (stat ?? table.lstat(path))?.link
+  table.realPath(path) // The entry's note does not tell whether it is a link.
+  return unnoted(() => table.lstat(path))?.link
+}
+
+/** A symlink has times of its own. */
+function metadataOf(table: PathTable, path: string): unknown {
+  const stat = table.stat(path)
+  return [typeof stat === 'object' ? { ...stat, period: undefined } : stat, table.lstat(path)?.ctimeMs]
 }

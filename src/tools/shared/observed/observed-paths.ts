@@ -18,22 +18,26 @@ const IGNORED =
 const OF_RUNTIME =
   /^\/(?:proc\/(?:self\/maps|meminfo|filesystems|sys\/vm\/.*)|sys\/(?:devices\/system\/cpu|kernel\/mm)\b.*)$/
 
+export interface InputAccess extends Access {
+  /** Set if a plugin or macro may have made it. Such code can use all that it learns, so nothing about it is ignored. */
+  readonly isOfPlugin?: boolean
+}
+
 /** The accesses to a run's inputs, without its outputs and temporary files. Returns a reason if it has done more than read those. */
 export function inputAccesses(
-  { accesses, remaining }: Pick<ObserverLog, 'accesses' | 'remaining'>,
+  { accesses, remaining }: Pick<ObserverLog, 'remaining'> & { readonly accesses: readonly InputAccess[] },
   { call, outputs: names, drawsSeed, isRoutine }: Pick<ObservedCommand, 'call' | 'outputs' | 'drawsSeed' | 'isRoutine'>,
-): readonly Access[] | Uncached {
+): readonly InputAccess[] | Uncached {
   // gcc also looks at the real paths of its files.
   const spellings = (path: string) => [posix.normalize(path), `${disk.realPath(folderOf(path))}/${baseName(path)}`]
   const outputs = new Set(names.flatMap((name) => spellings(inFolder(call.hello.cwd, name))))
-  const writes = ({ kind, found }: Access) => kind === 'write' || (kind === 'make-folder' && found === 'nothing')
   const made = new Set<string>()
   const existing = new Set(accesses.flatMap(({ found, path }) => (found === 'nothing' ? [] : path)))
-  const inputs: Access[] = []
+  const inputs: InputAccess[] = []
   for (const access of accesses) {
-    const { kind, found, path } = access
+    const { kind, found, path, isOfPlugin } = access
     if (kind === 'other-call' && !isRoutine?.(access)) return { reason: 'side-effect', cause: `system call ${path}` }
-    if (!hasPath(access) || path === NULL_DEVICE || (IGNORED.test(path) && !writes(access))) continue
+    if (!hasPath(access) || path === NULL_DEVICE || (IGNORED.test(path) && !writes(access) && !isOfPlugin)) continue
     if (drawsSeed && kind === 'open' && path === '/dev/urandom') continue
     const normal = /\/[./]/.test(path) ? posix.normalize(path) : path
     const effect = { reason: 'side-effect', cause: path } as const
@@ -53,6 +57,10 @@ export function inputAccesses(
   return inputs.filter((access) => !isAtOrBelow(access.path, made) && !isRoutine?.(access))
 }
 
+export function writes({ kind, found }: Access): boolean {
+  return kind === 'write' || (kind === 'make-folder' && found === 'nothing')
+}
+
 /** A path as it is in `pass`. A directory's listing, which `lookup` may use, has neither `.` nor `..`. */
 export function entryAt(table: PathTable, path: string, pass: number): FileEntry {
   return /\/\.{0,2}$/.test(path) ? table.file(path) : table.lookup(path, pass)
@@ -64,11 +72,14 @@ export function foundAt(table: PathTable, path: string, pass: number): Access['f
   return state === 'file' || state === 'folder' ? state : 'nothing'
 }
 
-/** Lists the inputs that these accesses show. A file that was never opened, under any name, counts by its size and time. */
+/**
+ * Lists the inputs that these accesses show. A file that was never opened, under any name, counts by its size and time. With
+ * a relocation it counts by its contents, because every checkout has other times.
+ */
 export function listedPaths(
   table: PathTable,
-  { call }: Pick<ObservedCommand, 'call'>,
-  accesses: readonly Access[],
+  { call, relocation }: Pick<ObservedCommand, 'call' | 'relocation'>,
+  accesses: readonly InputAccess[],
   pass: number,
 ): readonly ListedInput[] {
   const { compiler, args, cwd } = call.hello
@@ -85,13 +96,16 @@ export function listedPaths(
   for (const [path, all] of byPath) {
     const isOpened = all.some(({ kind }) => kind === 'open')
     const [directory, name, found] = [folderOf(path), path.slice(path.lastIndexOf('/') + 1), all[0]?.found]
-    const isSearch = searched.includes(directory) && byPath.has(`${searched[0]}/${name}`)
+    const isOfPlugin = all.some((access) => access.isOfPlugin)
+    // Other users have other directories in PATH, so with a relocation any name that is looked up there counts as searched.
+    const mayBeSearch = relocation ? name !== '' : byPath.has(`${searched[0]}/${name}`)
+    const isSearch = !isOfPlugin && searched.includes(directory) && mayBeSearch
     if (isSearch) inputs.push(`program:${name}`)
-    if (found === 'file' && all.some(({ kind }) => kind !== 'look-up')) inputs.push(`file:${path}`)
+    if (found === 'file' && (relocation || all.some(({ kind }) => kind !== 'look-up'))) inputs.push(`file:${path}`)
     else if (found === 'file')
       inputs.push(`${realPathsRead.has(realPath(table.lookup(path, pass))) ? 'place' : 'times'}:${path}`)
-    else if (found === 'folder' && isOpened) inputs.push(`names:${path}`)
-    else if (!(isSearch && !isOpened && onlyInPath.has(directory)) && !temporary.includes(path))
+    else if (found === 'folder' && isOpened) inputs.push(`${isOfPlugin ? 'entries' : 'names'}:${path}`)
+    else if (isOfPlugin || (!(isSearch && !isOpened && onlyInPath.has(directory)) && !temporary.includes(path)))
       inputs.push(`place:${path}`)
   }
   return inputs

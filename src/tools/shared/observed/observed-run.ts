@@ -1,15 +1,14 @@
 import { asBuffer } from '../../../base/data/bytes.ts'
-import { messageOf } from '../../../base/errors.ts'
 import { TERMINALS_VARIABLE } from '../../../base/launcher/launcher-constants.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import { UNPROVEN, type Uncached } from '../../../cache/uncached.ts'
-import type { Produced } from '../../../contract/action.ts'
 import type { LocalEnd, LocalRunner } from '../../../contract/local-run.ts'
 import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
-import { LOG_MAX_BYTES, type ObserverLog, parseLog } from '../../../observer/observer-log.ts'
+import { isOfKernel, LOG_MAX_BYTES, type ObserverLog, parseLog } from '../../../observer/observer-log.ts'
+import { identifyCompile } from './compile-rules.ts'
 import type { Observation, ObservedAction } from './observed-action.ts'
-import { PLUGIN_TRAPS, TERMINAL_QUERY } from './observed-code.ts'
-import type { ObservedCommand, ObservingComponents } from './observed-command.ts'
+import { type ObservedCode, observedCode, PLUGIN_TRAPS, TERMINAL_QUERY } from './observed-code.ts'
+import type { KeyComponents, ObservedCommand, ObservingComponents } from './observed-command.ts'
 import { inputAccesses } from './observed-paths.ts'
 
 /** Called after a local run whose result may be stored. */
@@ -20,51 +19,67 @@ export function observerPrefix({ observerDirectory }: ObservingComponents, log: 
   return [`${observerDirectory}/observe`, log, `${observerDirectory}/observe.so`]
 }
 
-/** Runs a command on this machine under the observer, and gives its result the key that follows from the log. */
+/** A new file for the observer's log of a command. The launcher removes it. */
+export function logFile(
+  { table, random, temporaryFolder }: KeyComponents,
+  { call }: ObservedCommand,
+): { readonly path: string; read(): ObserverLog } {
+  const path = `${temporaryFolder}/hg-${random.hex(8)}.log`
+  call.launcher?.temporary(path)
+  return { path, read: () => parseLog(table.read(path, LOG_MAX_BYTES) ?? new Uint8Array(), call.hello.cwd) }
+}
+
+/** The files that a run has opened. Its outputs inherit their privacy even if they are not stored. */
+export function openedFiles({ accesses }: ObserverLog): readonly string[] {
+  const opened = accesses.filter(({ kind, found, path }) => kind === 'open' && found === 'file' && !isOfKernel(path))
+  return [...new Set(opened.map(({ path }) => path))]
+}
+
+/** Runs a compiler on this machine under the observer, and gives its result the key that follows from the log. */
 export async function runObserved(
   components: ObservingComponents,
   observed: ObservedAction,
   runner: LocalRunner,
   onObserved?: OnObserved,
 ): Promise<LocalEnd> {
-  const { table, random, temporaryFolder } = components
-  const { compiler, calledAs = compiler, cwd, stdoutIsTerminal, stderrIsTerminal } = observed.command.call.hello
+  const { command } = observed
+  const { compiler, calledAs = compiler, stdoutIsTerminal, stderrIsTerminal } = command.call.hello
   const terminals = `${stdoutIsTerminal ? 1 : ''}${stderrIsTerminal ? 2 : ''}`
   let seen: Observation | Uncached = UNPROVEN
   let disturbance: Uncached | undefined
   let hadEffect = false
-  const identified = async (produced: Produced): Promise<Produced | Uncached> => {
-    if (produced.exitCode !== 0) return produced
-    if ('reason' in seen) return seen
-    const identity = await observed.identify(produced.result, seen)
-    if ('reason' in identity) return identity
-    await onObserved?.(seen, produced.result)
-    return { ...produced, identity }
-  }
   const end = await runner.run({
     async start({ argv: [, ...args], env = [], ...request }, start) {
-      const path = `${temporaryFolder}/hg-${random.hex(8)}.log`
-      runner.direct?.launcher.temporary(path)
-      const argv = [...observerPrefix(components, path), calledAs, ...args]
+      const file = logFile(components, command)
+      const argv = [...observerPrefix(components, file.path), calledAs, ...args]
       const child = await start({ ...request, argv, env: [...env, PLUGIN_TRAPS, `${TERMINALS_VARIABLE}=${terminals}`] })
-      const log = parseLog(table.read(path, LOG_MAX_BYTES) ?? new Uint8Array(), cwd)
-      seen = observed.examine(log)
-      hadEffect = !log.isComplete || 'reason' in inputAccesses(log, observed.command)
+      const log = file.read()
+      components.privacy.ofFilesRead(command.call, openedFiles(log))
+      const incomplete: Uncached = { reason: log.accesses.length === 0 ? 'tracing-refused' : 'unobserved' }
+      const accesses = log.isComplete ? inputAccesses(log, command) : incomplete
+      seen = 'reason' in accesses ? accesses : withCode(accesses, observedCode(command, log))
+      hadEffect = 'reason' in accesses
       if (child === undefined || child.overflowed) return child
       // No fault of ours may fail a build, so such a failure is repeated even after a side effect.
       const isOurFailure = child.exitCode !== 0 && (log.isHindered || mentionsLibrary(child))
-      disturbance = isOurFailure ? UNOBSERVED : hadEffect ? undefined : disturbanceOf(observed.command, child, log)
+      disturbance = isOurFailure ? UNOBSERVED : hadEffect ? undefined : disturbanceOf(command, child, log)
       return disturbance ? undefined : { ...child, stderr: withoutLoaderErrors(child.stderr) }
     },
     hadEffect: () => hadEffect,
-    // The compiler has done its work, and must not run again because of an error of ours.
-    inspect: (produced) =>
-      identified(produced).catch((error: unknown) => {
-        components.log.warn('a result could not be stored', { why: messageOf(error) })
-        return UNPROVEN
-      }),
+    async inspect(produced) {
+      if (produced.exitCode !== 0) return produced
+      if ('reason' in seen) return seen
+      const identity = await identifyCompile(components.table, observed, produced.result, seen)
+      if ('reason' in identity) return identity
+      await onObserved?.(seen, produced.result)
+      return { ...produced, identity }
+    },
   })
   return disturbance ? { ...end, uncached: disturbance } : end
+}
+
+function withCode(accesses: Observation['accesses'], code: ObservedCode | Uncached): Observation | Uncached {
+  return 'reason' in code ? code : { ...code, accesses }
 }
 
 const UNOBSERVED: Uncached = { reason: 'unobserved' }

@@ -5,7 +5,7 @@ import type { Random } from '../../../../src/base/random.ts'
 import { pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
 import { createExecutor } from '../../../../src/execution/executors/executors.ts'
-import type { ScratchCompile } from '../../../../src/execution/verification/scratch-compile.ts'
+import type { CheckComponents } from '../../../../src/execution/verification/check-sample.ts'
 import { createVerification, type Verification } from '../../../../src/execution/verification/verification.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { PackedTree, TreeJob } from '../../../../src/tools/cc/plans/tree-packer.ts'
@@ -86,10 +86,20 @@ export class CheckedClient {
         return compiled({ outputs: new Map([[output, object]]), usage })
       }) satisfies AgentComponents['compileOn'],
     }
-    const scratchCompile: ScratchCompile = async ({ redirectedTo }, signal) => {
+    const compileInBackground: CheckComponents['compileInBackground'] = async ({ action, reader }, signal) => {
       if (init.localWaitMs !== undefined) await clock.sleep(init.localWaitMs, signal)
-      const { object, cpuMs } = await this.#run(HERE, redirectedTo('/tmp/output').args, true, signal)
-      return { contents: [object], stderr: new Uint8Array(), cpuMs }
+      const {
+        args,
+        outputs: [output = ''],
+      } = action.command
+      const { object, cpuMs: costMs } = await this.#run(HERE, args, true, signal)
+      const result = {
+        outputs: new Map([[output, object]]),
+        stdout: new Uint8Array(),
+        stderr: new Uint8Array(),
+        costMs,
+      }
+      return { result, exitCode: 0, format: reader.ownFormat, readFrom: 'files' }
     }
     const announcement = announcementOf({ toolchains: [GCC], running: 0, loadByOthers: 0 })
     const schedulable = () =>
@@ -102,7 +112,7 @@ export class CheckedClient {
         self: node.id,
         provenance,
         file: localStore.stateFile('sampling.cbor'),
-        scratchCompile,
+        compileInBackground,
         hasIdleCore: () => true,
         isAlike: (peer) => !init.unlike?.includes(peer),
         dispatcher: dispatcherFor(clock, { alive: schedulable, schedulable, subscribe: () => () => undefined }),

@@ -4,14 +4,13 @@ import { inFolder } from '../../base/paths/file-name.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
 import { withAncestors } from '../../execution/privacy/marker.ts'
 import { disk } from '../../inputs/reads.ts'
-import type { Access, ObserverLog } from '../../observer/observer-log.ts'
-import { hasPath, isOfKernel } from '../../observer/observer-log.ts'
-import { pathFolders } from '../../toolchain/program-folders.ts'
+import { type Access, hasPath, isOfKernel, type ObserverLog } from '../../observer/observer-log.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
+import type { ListedInput } from '../shared/input-lists.ts'
+import type { ObservedCommand } from '../shared/observed/observed-command.ts'
+import { type InputAccess, inputAccesses, writes } from '../shared/observed/observed-paths.ts'
 import type { RustcComponents } from './components.ts'
-import type { Crate } from './crate.ts'
-import { outputPaths } from './crate.ts'
-import type { CrateInput } from './crate-key.ts'
+import { type Crate, outputPaths } from './crate.ts'
 import { isDebugFile } from './debug-files.ts'
 import { stemOf } from './dependencies.ts'
 import {
@@ -22,15 +21,24 @@ import {
   macroVariables,
   timedAccesses,
 } from './macro-activity.ts'
-import type { Obstacle, RustcCommand } from './rustc-command.ts'
-import { isLinkerName } from './rustc-command.ts'
+import type { Obstacle } from './rustc-command.ts'
 
-/** All that a compile took in besides what its crate already names, or why its result must not be stored. */
-export function observedInputs(
+// Which records of the observer's log count for a crate. Those of rustc and the linker may be left out where the key covers
+// them in another way, or where they cannot affect the outputs. All that a macro may have done counts in full.
+
+/** What a compile took in besides the files that its crate and its dependency file name. */
+export interface CrateObservation {
+  readonly accesses: readonly InputAccess[]
+  readonly inputs: readonly ListedInput[]
+}
+
+/** Returns an obstacle if the compile's result must not be stored. */
+export function judgeLog(
   components: RustcComponents,
   crate: Crate,
+  observed: ObservedCommand,
   log: ObserverLog,
-): readonly CrateInput[] | Obstacle {
+): CrateObservation | Obstacle {
   const { cwd, command, macros, folders } = crate
   const { accesses, reports } = log
   // Until it opens the source, rustc only starts up.
@@ -50,19 +58,25 @@ export function observedInputs(
   if (stranger !== undefined) return { reason: 'unobserved', cause: stranger.path }
 
   const ofMacros = new Set(macroAccesses(crate, log).filter(isInput))
-  const inputs = fileInputs(components, crate, accesses.slice(begun).filter(isInput), ofMacros)
-  if ('reason' in inputs) return inputs
+  const counted = withoutRoutine(crate, accesses.slice(begun).filter(isInput), ofMacros)
+  const remaining = counted.flatMap((each) => (writes(each) && components.table.exists(each.path) ? each.path : []))
+  const read = inputAccesses({ accesses: counted, remaining }, observed)
+  if ('reason' in read) return { reason: 'side-effect', cause: read.cause }
+  const programs = read.flatMap(({ kind, found, path }) => (kind === 'execute' && found === 'file' ? path : []))
+  const program = programs.find((path) => !observed.mayStart(path) || !isBinary(path))
+  if (program !== undefined) return { reason: 'unobserved', cause: program }
+
   const timed = timedAccesses(crate, log).filter(isInput)
   // rustc itself looks only for modules. A macro may look for a file by a path that is the same for every user.
   const hasProbed = [...ofMacros].some(({ found, path }) => found === 'nothing' && !path.endsWith('.rs'))
   const seen = hasProbed || hasSeenRealPaths(crate, log) ? folders.remapped : []
-  const places = [...macros.values()].some(({ readsArguments }) => readsArguments) ? folders.all : seen
-  return [
-    ...inputs,
+  const bound = [...macros.values()].some(({ readsArguments }) => readsArguments) ? folders.all : seen
+  const inputs = [
     ...macroVariables(crate, log),
-    ...timed.map(({ path }) => `times:${path}` as const),
-    ...places.map(([folder]) => `place:${folder}` as const),
+    ...timed.map(({ path }) => `metadata:${path}` as const),
+    ...bound.map(([directory]) => `path:${directory}` as const),
   ]
+  return { accesses: read, inputs }
 }
 
 /** To find a dependency's macro, rustc reads the metadata of every crate whose name begins like it, old builds included. */
@@ -75,13 +89,6 @@ function macroCandidates({ macros, command }: Crate, accesses: readonly Access[]
       folders.has(dirname(path)) &&
       prefixes.some((prefix) => basename(path).startsWith(prefix)),
   )
-}
-
-/** The files that a compile has opened. Crates do not count: rustc also opens those that it then rejects. */
-export function openedFiles({ outDir, dependencyFolders }: RustcCommand, { accesses }: ObserverLog): readonly string[] {
-  const opened = new Set(accesses.flatMap(({ kind, found, path }) => (kind === 'open' && found === 'file' ? path : [])))
-  const isCrate = (path: string) => /\.(?:so|rlib|rmeta)$/.test(path) && dependencyFolders.includes(dirname(path))
-  return [...opened].filter((path) => !path.startsWith('/proc/') && !isBelow(path, outDir) && !isCrate(path))
 }
 
 /** The outputs, and what the crate's key covers anyway. rustc also reaches these through their real paths. */
@@ -100,45 +107,24 @@ function knownPaths({ toolchains }: RustcComponents, { toolchain, command, files
 const realPath = (path: string) => disk.realPath(path) ?? path
 const withRealPath = (path: string) => [path, realPath(path)]
 
-function fileInputs(
-  { table }: RustcComponents,
-  { call, cwd, command, toolchain, unusedLibraryFolders }: Crate,
+/** Leaves out what rustc, the loader and the linker do in any checkout, and gives the output directory one spelling. */
+function withoutRoutine(
+  { command, toolchain, unusedLibraryFolders }: Crate,
   accesses: readonly Access[],
   ofMacros: ReadonlySet<Access>,
-): readonly CrateInput[] | Obstacle {
-  const searched = new Set(pathFolders(call.env.get('PATH'), cwd))
-  const realOutDir = table.realPath(command.outDir) ?? command.outDir
+): readonly InputAccess[] {
+  const realOutDir = realPath(command.outDir)
   // These exist wherever the same call is made. rustc looks at them to resolve links.
   const given = [command.outDir, ...command.dependencyFolders, dirname(toolchain.driver)]
   const implied = new Set(withAncestors(given.flatMap(withRealPath)))
-  const spelled = ({ path }: Access) =>
-    isBelow(path, realOutDir) ? command.outDir + path.slice(realOutDir.length) : path
-  const withPaths = accesses.filter(
-    ({ kind, path }) => hasPath({ kind }) && !isOfKernel(path) && path !== '/etc/ld.so.cache',
-  )
-  const isMade = ({ kind, found }: Access) => kind === 'write' || (kind === 'make-folder' && found === 'nothing')
-  const made = new Set(withPaths.filter(isMade).map(spelled))
-  const inputs: CrateInput[] = []
-  for (const [path, all] of Map.groupBy(withPaths, spelled)) {
-    const has = (wanted: Access['kind']) => all.some(({ kind }) => kind === wanted)
-    const stat = table.stat(path)
-    const now = typeof stat === 'object' ? stat.kind : 'nothing'
-    if (isAtOrBelow(path, made)) {
-      const isTemporary = now === 'nothing' && (all[0]?.found === 'nothing' || isAtOrBelow(dirname(path), made))
-      if (!isTemporary) return { reason: 'side-effect', cause: path }
-      continue
-    }
-    if (now === 'other') return { reason: 'side-effect', cause: path }
-    const isOfMacro = all.some((access) => ofMacros.has(access))
-    // The loader searches these in vain, while cargo is still creating them.
-    if (!isOfMacro && isAtOrBelow(path, unusedLibraryFolders) && all.every(({ found }) => found !== 'file')) continue
-    if (all.some(({ found }) => found !== now)) return { reason: 'inputs-changed', cause: path }
-    if (has('execute') && now === 'file' && !(isLinkerName(path) && isBinary(path)))
-      return { reason: 'unobserved', cause: path }
-    const isInPath = !isOfMacro && searched.has(dirname(path)) && !has('open')
-    if (isInPath) inputs.push(`program:${basename(path)}`)
-    if (now === 'folder' && has('open') && (isOfMacro || !implied.has(path))) inputs.push(`names:${path}`)
-    if (!implied.has(path) && !(isInPath && now === 'nothing')) inputs.push(`file:${path}`)
-  }
-  return inputs
+  // The loader searches these in vain, while cargo is still creating them.
+  const isInVain = ({ found, path }: Access) => found !== 'file' && isAtOrBelow(path, unusedLibraryFolders)
+  return accesses.flatMap((access) => {
+    if (!hasPath(access) || isOfKernel(access.path) || access.path === '/etc/ld.so.cache') return []
+    const path = isBelow(access.path, realOutDir) ? command.outDir + access.path.slice(realOutDir.length) : access.path
+    const spelled = { ...access, path, isOfPlugin: ofMacros.has(access) }
+    if (writes(access)) return spelled
+    if (implied.has(path)) return spelled.isOfPlugin && access.kind === 'open' ? spelled : []
+    return !spelled.isOfPlugin && isInVain(spelled) ? [] : spelled
+  })
 }
