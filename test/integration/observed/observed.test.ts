@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { MARKER_NAME } from '../../../src/execution/privacy/marker.ts'
+import { isStats } from '../../../src/status/job-listing.ts'
 import { mustRun } from '../../lab/command.ts'
-import { flushNodes } from '../../lab/nodes.ts'
+import { askNode, flushNodes } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { type OracleMesh, startKeyedMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
@@ -205,6 +206,16 @@ suite('with a mesh key, a compile with an unlisted option', { skip }, () => {
       await at.expect(`${command} b.c`, 'local cache')
     })
   }
+
+  test('is repeated by its launcher after it has run on the worker', async () => {
+    const [at, command] = [project(), 'gcc --no-warnings --signed-char -Isecond -c']
+    await at.expect(`${command} a.c`, 'local')
+    await at.expect(`${command} b.c`, 'peer')
+    await flushNodes(mesh)
+    const { repeated = 0 } = await askNode(mesh, 'stats', isStats)
+    await at.expect(`${command} b.c`, 'cache')
+    assert.equal((await askNode(mesh, 'stats', isStats)).repeated, repeated + 1)
+  })
 
   test('does not take a result for which the worker lacked a whole search directory', async () => {
     const at = project({
