@@ -103,6 +103,13 @@ suite('in an open mesh, a compile with an unlisted option', { skip }, () => {
     await at.expect('gcc -Isecond -c a.c', 'unobserved', { env })
   })
 
+  test('depends on the search for the assembler, however PATH is spelled', async () => {
+    const [at, command] = [project(), `gcc ${UNLISTED} -c a.c`]
+    await at.shell('mkdir tools; cp "$(command -v as)" tools; echo >> tools/as')
+    await at.expect(command, 'local cache', { env: { PATH: '/missing/:/usr/bin/' } })
+    await at.expect(command, 'local', { env: { PATH: `/missing/:${at.cwd}/tools/:/usr/bin/` } })
+  })
+
   test('leaves a pipe to the compiler', async () => {
     const at = project()
     const prefix = ['bash', '-c', 'exec "$@" --include <(echo "int piped;")', 'bash']

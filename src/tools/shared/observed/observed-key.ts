@@ -32,7 +32,10 @@ export async function observedKey(
   const keyed = relocation?.keyed ?? call.hello
   const { compiler, calledAs = compiler, args } = keyed
   const always = relocation ? [] : ([`file:${inFolder(cwd, source)}`, `place:${cwd}`] as const)
-  const { files, pathStates } = await stateOfInputs(components, command, new Set([...always, ...inputs]), pass)
+  // The lists of version 0.8.0 lack this search if an entry of PATH was `.` or ended in a slash.
+  const search = inputs.some((input) => /\/\.?\/as$/.test(input)) ? (['program:as'] as const) : []
+  const all = new Set([...always, ...inputs, ...search])
+  const { files, pathStates } = await stateOfInputs(components, command, all, pass)
   const variables = namesAmong(inputs, 'variable')
   if (variables.includes('HG_BUILD')) noting()?.addObstacle('it reads the ID of its build')
   const hashed = (name: string) => `${name}=${sha256(JSON.stringify([call.env.get(name)]))}`

@@ -89,6 +89,8 @@ export function listedPaths(
   const onlyInPath = new Set(searched.filter((directory) => !directory.startsWith(cwd) && !command.includes(directory)))
   const temporary = ['TMPDIR', 'TMP', 'TEMP'].map((name) => call.env.get(name))
   const byPath = Map.groupBy(accesses, ({ path }) => path)
+  // A search uses each entry of PATH as it is spelled, as with a trailing slash.
+  const normalPaths = new Set(Array.from(byPath.keys(), posix.normalize))
   const read = accesses.flatMap(({ kind, found, path }) => (kind !== 'look-up' && found === 'file' ? path : []))
   const realPath = realPathFinder(table)
   const realPathsRead = new Set(read.map((path) => realPath(table.lookup(path, pass))))
@@ -98,8 +100,8 @@ export function listedPaths(
     const [directory, name, found] = [folderOf(path), path.slice(path.lastIndexOf('/') + 1), all[0]?.found]
     const isOfPlugin = all.some((access) => access.isOfPlugin)
     // Other users have other directories in PATH, so with a relocation any name that is looked up there counts as searched.
-    const mayBeSearch = relocation ? name !== '' : byPath.has(`${searched[0]}/${name}`)
-    const isSearch = !isOfPlugin && searched.includes(directory) && mayBeSearch
+    const mayBeSearch = relocation ? name !== '' : normalPaths.has(`${searched[0]}/${name}`)
+    const isSearch = !isOfPlugin && mayBeSearch && searched.includes(posix.resolve(directory))
     if (isSearch) inputs.push(`program:${name}`)
     if (found === 'file' && (relocation || all.some(({ kind }) => kind !== 'look-up'))) inputs.push(`file:${path}`)
     else if (found === 'file')
