@@ -8,13 +8,14 @@ const SHARED = [
   'compiler-name',
   'crc32',
   'fallback',
+  'fatal',
   'hgbuild-args',
   'printable',
   'prints',
   'received',
   'text',
-  'utc-offset',
   'user-path',
+  'utc-offset',
   'wire',
 ]
 const ON_WINDOWS = 'src/launcher/windows'
@@ -46,8 +47,8 @@ const NATIVE: readonly NativeProgram[] = [
     sources: (platform) => {
       if (platform === 'linux') return ['src/sandbox/*.c', 'src/observer/{tracer,system-calls}.c']
       if (platform !== 'win32') return ['src/sandbox/elsewhere/*.c']
-      const parts = ['command-line', 'fatal', 'programs', 'wide'].map((name) => `${ON_WINDOWS}/${name}.c`)
-      return ['src/sandbox/windows/*.c', ...parts, 'src/launcher/printable.c', 'src/launcher/text.c']
+      const parts = ['command-line', 'programs', 'wide'].map((name) => `${ON_WINDOWS}/${name}.c`)
+      return ['src/sandbox/windows/*.c', ...parts, 'src/launcher/{fatal,printable,text}.c']
     },
     without: 'this node then confines no compiles of its peers',
   },

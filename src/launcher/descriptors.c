@@ -41,3 +41,12 @@ bool write_all(int fd, const void *bytes, size_t count) {
   }
   return true;
 }
+
+const char *system_text(const char *path) {
+  static char text[8192];
+  int fd = open(path, O_RDONLY | O_CLOEXEC);
+  ssize_t length = fd < 0 ? 0 : read(fd, text, sizeof text - 1);
+  if (fd >= 0) close(fd);
+  text[length < 0 ? 0 : length] = '\0';
+  return text;
+}

@@ -19,4 +19,7 @@ int open_pipe(int ends[2]);
 /* Writes all bytes, retrying partial writes. Returns false on error. */
 bool write_all(int fd, const void *bytes, size_t count);
 
+/* The contents of a small /proc or /sys file, or "" if it is missing. Valid until the next call. */
+const char *system_text(const char *path);
+
 #endif

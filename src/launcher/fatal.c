@@ -12,7 +12,8 @@ void fatal(int code, const char *hint, const char *format, ...) {
   va_start(arguments, format);
   vsnprintf(message, sizeof message, format, arguments);
   va_end(arguments);
-  dprintf(STDERR_FILENO, "hgbuild: error: %s", printable(message));
-  dprintf(STDERR_FILENO, hint == NULL ? "\n" : "\n  hint: %s\n", hint);
+  fprintf(stderr, "hgbuild: error: %s", printable(message));
+  fprintf(stderr, hint == NULL ? "\n" : "\n  hint: %s\n", hint);
+  fflush(stderr);
   _exit(code);
 }

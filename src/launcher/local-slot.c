@@ -28,17 +28,7 @@ enum {
   POLLS_PER_STOPPED_COUNT = 40
 };
 
-/* The contents of a small /proc or /sys file, or "" if it is missing. Valid until the next call. */
-static const char *system_text(const char *path) {
-  static char text[8192];
-  int fd = open(path, O_RDONLY | O_CLOEXEC);
-  ssize_t length = fd < 0 ? 0 : read(fd, text, sizeof text - 1);
-  if (fd >= 0) close(fd);
-  text[length < 0 ? 0 : length] = '\0';
-  return text;
-}
-
-/* The number that follows a label in such a file, or -1. */
+/* The number that follows a label in a file of /proc or /sys, or -1. */
 static int64_t system_number(const char *path, const char *label) {
   const char *at = strstr(system_text(path), label);
   long long number;

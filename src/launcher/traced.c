@@ -3,25 +3,14 @@
 #include "traced.h"
 
 #ifdef __linux__
-#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
-#include <unistd.h>
 
 #include "constants.h"
+#include "descriptors.h"
 #include "text.h"
-
-/* The start of a file in /proc, or "" if that is not mounted. Valid until the next call. */
-static const char *start_of(const char *path) {
-  static char start[512];
-  int fd = open(path, O_RDONLY | O_CLOEXEC);
-  ssize_t length = fd < 0 ? 0 : read(fd, start, sizeof start - 1);
-  if (fd >= 0) close(fd);
-  start[length < 0 ? 0 : length] = '\0';
-  return start;
-}
 
 static long voluntary_switches(void) {
   struct rusage usage;
@@ -40,11 +29,11 @@ static bool find_tracer(void) {
   static const char LABEL[] = "\nTracerPid:";
   const char *ignores = getenv(IGNORE_TRACER_VARIABLE);
   if (ignores != NULL && *ignores != '\0' && !is_off(ignores)) return false;
-  const char *line = strstr(start_of("/proc/self/status"), LABEL);
+  const char *line = strstr(system_text("/proc/self/status"), LABEL);
   long tracer = line == NULL ? 0 : atol(line + strlen(LABEL));
   /* /proc shows no tracer outside our PID namespace. A page fault can look like a stop, but not twice. */
   if (tracer == 0) return stops_for_signal() && stops_for_signal();
-  return strcmp(start_of(text("/proc/%ld/comm", tracer)), OWN_TRACER_NAME "\n") != 0;
+  return strcmp(system_text(text("/proc/%ld/comm", tracer)), OWN_TRACER_NAME "\n") != 0;
 }
 
 bool is_traced(void) {
