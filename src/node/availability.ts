@@ -1,4 +1,4 @@
-import { repeat } from '../base/async/repeat.ts'
+import { startRepeating } from '../base/async/repeat.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Logger } from '../base/log.ts'
 import type { Unavailable } from '../protocols/announcement.ts'
@@ -23,8 +23,7 @@ export const AVAILABILITY_CHECK_MS = 3_000
 export class Availability {
   readonly #components: AvailabilityComponents
   readonly #listeners = new Set<() => void>()
-  readonly #stopping = new AbortController()
-  #loop: Promise<void> | undefined
+  #stopRepeating: (() => Promise<void>) | undefined
   #pause: Pause | null
   #reason: Unavailable | undefined
   #slots = 0
@@ -51,13 +50,11 @@ export class Availability {
   }
 
   start(): void {
-    const every = { everyMs: AVAILABILITY_CHECK_MS, stopping: this.#stopping.signal }
-    this.#loop ??= repeat(this.#components.clock, every, () => this.update())
+    this.#stopRepeating ??= startRepeating(this.#components.clock, AVAILABILITY_CHECK_MS, () => this.update())
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort()
-    await this.#loop
+    await this.#stopRepeating?.()
   }
 
   subscribe(listener: () => void): void {

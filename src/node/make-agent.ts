@@ -2,7 +2,7 @@ import { type AgentComponents, serveLauncher } from '../agent/agent.ts'
 import { AgentServer } from '../agent/agent-server.ts'
 import type { BuildStarter } from '../agent/build-launcher.ts'
 import { NO_BUILD_OBSERVER } from '../agent/build-observer.ts'
-import { repeat } from '../base/async/repeat.ts'
+import { startRepeating } from '../base/async/repeat.ts'
 import type { Slots } from '../base/async/slots.ts'
 import { drainEvents } from '../base/clock.ts'
 import { fields, word } from '../base/data/shape.ts'
@@ -298,14 +298,10 @@ function startFolderEvents(
 ): FolderEvents | undefined {
   if (process.platform !== 'linux') return undefined
   const events = new FolderEvents({ clock, folderWatcher, drain: drainEvents })
-  const stopping = new AbortController()
-  const resting = repeat(clock, { everyMs: INPUT_WATCHES_REST_MS, stopping: stopping.signal }, () => {
+  const stopRepeating = startRepeating(clock, INPUT_WATCHES_REST_MS, () => {
     if (!loadInterest.isActive && localSlots.used + lightSlots.used === 0) events.clearIfUnused(INPUT_WATCHES_REST_MS)
   })
-  stops.add(() => {
-    stopping.abort()
-    events.clear()
-    return resting
-  })
+  stops.add(() => events.clear())
+  stops.add(stopRepeating)
   return events
 }

@@ -17,3 +17,13 @@ export async function repeat(
     await work()
   }
 }
+
+/** Repeats `work` in the background. Returns a function that ends this, and resolves when a running `work` has ended. */
+export function startRepeating(clock: Clock, everyMs: number, work: () => void | Promise<void>): () => Promise<void> {
+  const stopping = new AbortController()
+  const loop = repeat(clock, { everyMs, stopping: stopping.signal }, work)
+  return () => {
+    stopping.abort()
+    return loop
+  }
+}

@@ -1,4 +1,4 @@
-import { repeat } from '../../base/async/repeat.ts'
+import { startRepeating } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
 import {
   CACHE_USE_COARSENESS_MS,
@@ -19,25 +19,20 @@ export interface SavedUsesComponents {
 export class SavedUses {
   readonly #components: SavedUsesComponents
   readonly #unsaved = new Set<CacheFile>()
-  readonly #stopping = new AbortController()
-  #loop: Promise<void> | undefined
+  #stopRepeating: (() => Promise<void>) | undefined
 
   constructor(components: SavedUsesComponents) {
     this.#components = components
   }
 
   start(): void {
-    this.#loop ??= repeat(
-      this.#components.clock,
-      { everyMs: CACHE_USES_SAVE_MS, stopping: this.#stopping.signal },
-      () => this.#saveSome(CACHE_USES_SAVED_AT_ONCE_MAX),
-    )
+    const save = () => this.#saveSome(CACHE_USES_SAVED_AT_ONCE_MAX)
+    this.#stopRepeating ??= startRepeating(this.#components.clock, CACHE_USES_SAVE_MS, save)
   }
 
   /** Resolves when all pending times are saved. */
   async stop(): Promise<void> {
-    this.#stopping.abort(new Error('the cache is stopping'))
-    await this.#loop
+    await this.#stopRepeating?.()
     await this.flush()
   }
 

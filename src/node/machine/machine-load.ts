@@ -1,4 +1,4 @@
-import { repeat } from '../../base/async/repeat.ts'
+import { startRepeating } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
 import { ANNOUNCE_INTERVAL_MS } from '../../base/limits/limits.ts'
 import { busyWithOthers, type CpuTimes, isRunningOut, type Memory, offeredSlots, smoothedLoad } from './load.ts'
@@ -22,8 +22,7 @@ export class MachineLoad {
   readonly #offer: { readonly slots: number }
   #before: CpuTimes
   #runningBefore = 0
-  #stopping = new AbortController()
-  #loop: Promise<void> | undefined
+  #stopRepeating: (() => Promise<void>) | undefined
   #measuredLoad = 0
 
   constructor(components: MachineLoadComponents, offer: { readonly slots: number }) {
@@ -48,19 +47,12 @@ export class MachineLoad {
   }
 
   async start(): Promise<void> {
-    if (this.#loop !== undefined) return
-    this.#stopping = new AbortController()
-    this.#loop = repeat(
-      this.#components.clock,
-      { everyMs: ANNOUNCE_INTERVAL_MS, stopping: this.#stopping.signal },
-      () => this.#sample(),
-    )
+    this.#stopRepeating ??= startRepeating(this.#components.clock, ANNOUNCE_INTERVAL_MS, () => this.#sample())
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort()
-    await this.#loop
-    this.#loop = undefined
+    await this.#stopRepeating?.()
+    this.#stopRepeating = undefined
   }
 
   #sample(): void {

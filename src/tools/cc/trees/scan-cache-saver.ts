@@ -1,4 +1,4 @@
-import { repeat } from '../../../base/async/repeat.ts'
+import { startRepeating } from '../../../base/async/repeat.ts'
 import type { Clock } from '../../../base/clock.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { replaceFile } from '../../../base/files/replace-file.ts'
@@ -32,8 +32,7 @@ export class ScanCacheSaver {
   readonly #components: ScanCacheSaverComponents
   readonly #init: MemoryFile
   #saved: number
-  #stopping = new AbortController()
-  #loop: Promise<void> | undefined
+  #stopRepeating: (() => Promise<void>) | undefined
 
   constructor(components: ScanCacheSaverComponents, init: MemoryFile) {
     this.#components = components
@@ -42,21 +41,14 @@ export class ScanCacheSaver {
   }
 
   start(): void {
-    if (this.#loop !== undefined) return
-    this.#stopping = new AbortController()
-    this.#loop = repeat(
-      this.#components.clock,
-      { everyMs: SAVE_MEMORY_INTERVAL_MS, stopping: this.#stopping.signal },
-      () => this.#save(),
-    )
+    this.#stopRepeating ??= startRepeating(this.#components.clock, SAVE_MEMORY_INTERVAL_MS, () => this.#save())
   }
 
   /** Resolves once the cache has been saved. */
   async stop(): Promise<void> {
-    if (this.#loop === undefined) return
-    this.#stopping.abort()
-    await this.#loop
-    this.#loop = undefined
+    if (this.#stopRepeating === undefined) return
+    await this.#stopRepeating()
+    this.#stopRepeating = undefined
     await this.#save()
   }
 
