@@ -19,10 +19,3 @@ export interface BuildStarter {
   /** Saves the records. */
   stop(): Promise<void>
 }
-
-/** Starts no builds, so that every launcher starts Node. */
-export const STARTS_NO_BUILDS: BuildStarter = {
-  remember: () => undefined,
-  serve: async () => undefined,
-  stop: async () => undefined,
-}

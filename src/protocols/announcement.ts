@@ -58,9 +58,6 @@ const WITHDRAWN_TOOLCHAIN = map({
   reason: isMachineWord,
 })
 
-/** An installed compiler that fails its node's health check. */
-export type WithdrawnToolchain = Decoded<typeof WITHDRAWN_TOOLCHAIN>
-
 /** The sender leaves out toolchains whose target cannot be announced, and all beyond `sentMax`. */
 function toolchains<T extends AnnouncedToolchain>(toolchain: Schema<T>, sentMax: number): Schema<readonly T[]> {
   return clamped(array(toolchain, TOOLCHAINS_MAX), (all) =>

@@ -61,8 +61,6 @@ export const CACHE_REPLY = union('status', {
 export type CacheReply = Decoded<typeof CACHE_REPLY>
 /** A reply to `find`. */
 export type FindReply = Extract<CacheReply, { status: keyof typeof FIND_REPLIES }>
-/** A reply to `store`, `relay` or `end`. */
-export type StoreReply = Exclude<CacheReply, FindReply>
 
 /** Precedes the outputs of an offered result. */
 export const OUTPUTS_HEADER = map({ sentBytes })

@@ -173,9 +173,6 @@ const OUTPUT = checked(
   ({ content, bytes, sentBytes }) => content === undefined || (content.length === bytes && sentBytes === 0),
 )
 
-/** One file that the compiler wrote. */
-export type ReplyOutput = Decoded<typeof OUTPUT>
-
 const DONE = map({
   exitCode: omissible(countUpTo(255)),
   signal: omissible(isSignal),
@@ -211,5 +208,3 @@ export const COMPILE_REPLY = union('status', {
 })
 export type CompileReply = Decoded<typeof COMPILE_REPLY>
 export type CompileEnd = Extract<CompileReply, { status: 'done' | 'refused' }>
-export type CompileLack = Extract<CompileReply, { status: 'lacking' }>
-export type CompileEarly = Extract<CompileReply, { status: 'early' }>

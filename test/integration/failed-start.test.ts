@@ -3,11 +3,11 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { STARTS_NO_BUILDS } from '../../src/agent/build-launcher.ts'
 import { agentAddress } from '../../src/base/launcher/agent-address.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { startNode } from '../../src/node/node.ts'
 import { resolveSettings } from '../../src/node/settings/settings.ts'
+import { STARTS_NO_BUILDS } from '../lab/starts-no-builds.ts'
 import { undo } from './undo.ts'
 
 test('a node that cannot serve its pages leaves no socket and no work behind, and the next one starts', async (t) => {

@@ -1,14 +1,13 @@
 import { readFile, writeFile } from 'node:fs/promises'
-import { PLAIN_FORMAT } from '../../../action/diagnostic-format.ts'
 import type { TreeFile } from '../../../action/input-tree.ts'
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { pathsIn } from '../../../cache/inputs/input-paths.ts'
-import type { DiagnosticsReader } from '../../../contract/action.ts'
 import type { Planned, Untouched } from '../../../contract/tool.ts'
 import type { Call } from '../../../execution/calls/call.ts'
+import { VERBATIM_READER } from '../../../execution/planning/delivery.ts'
 import { printed } from '../../../execution/remote/remote-result.ts'
 import type { TreeShipment } from '../../../execution/remote/shipment.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
@@ -110,7 +109,7 @@ export async function planBackend(
       identity: { ...identityOf(description), step },
     },
     policy: { where: 'any', priority: 'build', retries: true, hedges: true, cache: { lookup: 'mesh', store: 'now' } },
-    reader: PLAIN_READER,
+    reader: VERBATIM_READER, // If a backend prints anything, the link runs again without a distributor.
     remote: {
       placement: (job) => ({ ...job, only: new Set(backendPeers(components, toolchain).map(({ id }) => id)) }),
       actionFor: (action) => action,
@@ -152,13 +151,4 @@ export function backendPeers(
 
 function remoteFile(name: string, { digest, bytes }: Pick<TreeFile, 'digest' | 'bytes'>): TreeFile {
   return { path: `${REMOTE_FOLDER}/${name}`, digest, bytes, mtimeSeconds: 0 }
-}
-
-/** Nobody reads a backend's diagnostics: if there are any, the link runs again without a distributor. */
-const PLAIN_READER: DiagnosticsReader = {
-  format: PLAIN_FORMAT,
-  ownFormat: PLAIN_FORMAT,
-  isCommon: async () => true,
-  show: async (stderr) => stderr,
-  showOwn: async (stderr) => stderr,
 }
