@@ -26,6 +26,7 @@ import { driverDecision } from '../../src/tools/cc/toolchain/driver-decisions.ts
 import { Drivers, dryRunOf } from '../../src/tools/cc/toolchain/drivers.ts'
 import { EnvironmentEffects } from '../../src/tools/cc/toolchain/environment-effects.ts'
 import { addedFlags } from '../../src/tools/cc/toolchain/linked-compiles.ts'
+import { NativeTuning } from '../../src/tools/cc/toolchain/native-tuning.ts'
 import { withoutIdlePrefixes } from '../../src/tools/cc/toolchain/program-prefixes.ts'
 import { withoutSpecsFiles } from '../../src/tools/cc/toolchain/specs-files.ts'
 import { parseNvccCommand } from '../../src/tools/nvcc/nvcc-command.ts'
@@ -88,6 +89,7 @@ const KINDS: Readonly<Record<string, (components: ReturnType<typeof setUp>) => (
   configuration: (components) => () => withConfigOptions(components, callOf('clang', `--config=${cwd}/a.cfg`)),
   'specs files': (components) => () => withoutSpecsFiles(components, callOf('gcc', `-specs=${cwd}/a.specs`)),
   prefixes: (components) => () => withoutIdlePrefixes(components, callOf('gcc', `-B${root}/absent/`)),
+  native: (components) => () => new NativeTuning(components).concrete(callOf('gcc', '-march=native')),
   decision: (components) => () => driverDecision(components.drivers, { ...CLANG, invocation, target: undefined }),
   defaults: (components) => () => driverQueries(components.drivers).defaults({ ...CLANG, invocation }),
   environment: (components) => () => new EnvironmentEffects(components).of(CLANG, invocation),
