@@ -51,7 +51,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   const { clock, log, stateDirectory, stops } = basics
   const { mesh, runner, compilers, files, cache, shared, inputs, changed } = parts
   const { processes, toolchains, watch } = compilers
-  const proved = {
+  const proofComponents = {
     kindOf,
     runner,
     processes,
@@ -60,7 +60,14 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     temporaryFolder: scratchParent(stateDirectory),
   }
   const all = () => toolchains.ofAllTools()
-  const fitness = new WorkerHealth({ clock, log, runner, toolchains: { all }, prove: sandboxProof(proved), changed })
+  const health = new WorkerHealth({
+    clock,
+    log,
+    runner,
+    toolchains: { all },
+    prove: sandboxProof(proofComponents),
+    changed,
+  })
   const { meshKey, safeOptions } = basics.settings
   const unlisted = { safeOptions, observes: meshKey !== undefined && runner.sandbox.kind === 'namespaces' }
   const host = {
@@ -71,7 +78,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     toolchains,
     queries: new Queries({ clock, processes }),
     blobs: cache.blobs,
-    scratchFolder: proved.temporaryFolder,
+    scratchFolder: proofComponents.temporaryFolder,
   }
   const tools = forEachTool((tool) => tool.worker(host))
   const identified = identifyOnDemand({ ...parts, toolchains })
@@ -88,7 +95,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     isInstalled: async ({ id, driver }) => {
       await identified()
       const own = kindOf(driver).isRelocatable ? await toolchains.byId(id) : await knownAt(driver)
-      return own?.id === id && (await fitness.objection(own)) !== 'toolchain-missing'
+      return own?.id === id && (await health.objection(own)) !== 'toolchain-missing'
     },
   })
   const { members, claims, sent } = shared
@@ -104,7 +111,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     files,
     table: basics.table,
     cache: new WorkerCache({ clock, self: mesh.self, members, claims, cache: shared.forWorker }),
-    fitness,
+    health,
     shipped: shipping.shipped,
     inputs,
   })
@@ -113,13 +120,13 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     compiles,
     ...Object.values(tools).flatMap(({ requests }) => requests ?? []),
   ])
-  stops.add(() => Promise.all([worker.stop(), fitness.stop()]))
+  stops.add(() => Promise.all([worker.stop(), health.stop()]))
   /** The toolchains to announce: installed, equivalent and shipped ones. */
   const offered = (): Pick<NodeDescription, 'toolchains' | 'tools' | 'withdrawn' | keyof typeof unlisted> => {
     const usable = {
-      installed: fitness.offered(),
+      installed: health.offered(),
       shipped: shipping.shipped?.offered() ?? [],
-      withdrawn: fitness.withdrawn(),
+      withdrawn: health.withdrawn(),
     }
     const byTool = Object.groupBy([...usable.installed, ...usable.shipped], ({ driver }) => toolOf(driver))
     const idsOf = (tool: ToolName) => [...new Set(byTool[tool]?.map(({ id }) => id))].slice(0, TOOLCHAINS_MAX)
@@ -129,7 +136,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     return { toolchains: [], ...tools[DEFAULT_TOOL].announce?.(usable), tools: others, ...unlisted }
   }
   const start = () => Promise.all([...Object.values(tools).map((tool) => tool.start?.()), shipping.shipped?.start()])
-  return { worker, fitness, shipping, offered, start }
+  return { worker, health, shipping, offered, start }
 }
 
 interface ToolsOnDemandComponents {

@@ -103,7 +103,7 @@ async function startParts(
   const compilers = makeCompilers(basics, {
     queriesUntil,
     changed: () => {
-      if (isAvailable()) fitness.begin()
+      if (isAvailable()) health.begin()
       announcer.changed()
     },
     isBusy: () => worker.running > 0 || !shared.quiet.isQuiet,
@@ -144,7 +144,7 @@ async function startParts(
   const clients = new RecentClients({ clock })
   const changed = () => announcer.changed()
   const inputs = new ByteBudget(Math.min(INPUTS_HELD_MAX_BYTES, INPUTS_HELD_MEMORY_SHARE * memoryBytes()))
-  const { worker, fitness, shipping, ...offering } = makeWorker(basics, {
+  const { worker, health, shipping, ...offering } = makeWorker(basics, {
     sandboxHelper,
     inputs,
     mesh,
@@ -176,7 +176,7 @@ async function startParts(
     version,
     arch: machineArch(),
     os: platform(),
-    slots: fitness.trouble === undefined && !coLocated.offered ? machine.slots : 0,
+    slots: health.trouble === undefined && !coLocated.offered ? machine.slots : 0,
     running: running(),
     queued: worker.queued,
     ahead: lentSlots.lent,
@@ -190,7 +190,7 @@ async function startParts(
     makesPrograms: isAvailable(),
     ...ABILITIES,
     unavailable: availability.reason,
-    failing: fitness.trouble !== undefined,
+    failing: health.trouble !== undefined,
     user: settings.slots > 0 ? self.user : undefined,
     coordinatorRole: settings.coordinatorRole,
     coordinator: coordinator.current,
@@ -233,7 +233,7 @@ async function startParts(
     mdns: settings.mdns,
     leavesWhenIdle: settings.idleExitMs > 0,
     sandboxMissing: runner.sandbox.kind === 'none' ? runner.sandbox.why : null,
-    failing: fitness.trouble ?? null,
+    failing: health.trouble ?? null,
     pausedUntil: availability.pausedUntil,
     unsafe: whyUnsafe() ?? null,
   })
@@ -259,11 +259,11 @@ async function startParts(
       takesTrees: runner.takesTrees,
       // Leave the cores that other programs use.
       free: () => {
-        if (fitness.trouble !== undefined || !isAvailable()) return 0
+        if (health.trouble !== undefined || !isAvailable()) return 0
         return Math.min(lentSlots.idle + lentSlots.lent, Math.floor(cpu.cores - machine.loadByOthers))
       },
       freeMemoryBytes: () => machine.freeMemoryBytes,
-      toolchains: () => fitness.offered().map(({ id }) => id),
+      toolchains: () => health.offered().map(({ id }) => id),
     },
     usableMemoryBytes: () => usableBytes(memory()),
     countedAhead: (change) => history.addAhead(change),

@@ -18,7 +18,7 @@ export interface RunnableToolchainComponents {
     libraryFoldersOf(toolchain: AnyToolchain): Promise<readonly string[]>
   }
   readonly own: Pick<OwnFiles, 'partToPlace'>
-  readonly fitness: Pick<WorkerHealth, 'objection' | 'ended' | 'doubt'>
+  readonly health: Pick<WorkerHealth, 'objection' | 'ended' | 'doubt'>
   readonly shipped?: Pick<ShippedToolchains, 'withId' | 'used'> | undefined
 }
 
@@ -67,16 +67,16 @@ export async function findRunnable(
 }
 
 async function isInstalledAndFit(
-  { toolchains, fitness }: RunnableToolchainComponents,
+  { toolchains, health }: RunnableToolchainComponents,
   id: ToolchainId,
 ): Promise<boolean> {
   const toolchain = await toolchains.byId(id)
   if (toolchain === undefined || toolchain.equivalenceArgs !== undefined) return false
-  return (await fitness.objection(toolchain)) === undefined
+  return (await health.objection(toolchain)) === undefined
 }
 
 function installed(
-  { runner, toolchains, own, fitness }: RunnableToolchainComponents,
+  { runner, toolchains, own, health }: RunnableToolchainComponents,
   toolchain: AnyToolchain,
 ): RunnableToolchain {
   return {
@@ -91,11 +91,11 @@ function installed(
     // The sandbox exposes the directory around the name. For a link outside the installation, that could be a project.
     answersTo: (compiler) => isNameOf(compiler, toolchain.driver) && isInInstallation(compiler, toolchain.driver),
     partToPlace: (tree, compiler) => own.partToPlace(tree, compiler),
-    objection: () => fitness.objection(toolchain),
-    doubt: (why) => fitness.doubt(toolchain, why),
+    objection: () => health.objection(toolchain),
+    doubt: (why) => health.doubt(toolchain, why),
     ended: async (exitCode, stderr) => {
       if ((await toolchains.byId(toolchain.id, toolchain.driver))?.driver !== toolchain.driver) return false
-      fitness.ended(toolchain, exitCode, stderr)
+      health.ended(toolchain, exitCode, stderr)
       return true
     },
   }

@@ -42,7 +42,7 @@ function machineWith(t: TestContext, state: { proof?: Proof; isHealedByRenewal?:
   }
   const say = (level: string) => (message: string) => void machine.said.push(`${level} ${message}`)
   const log: Logger = { debug: say('debug'), info: say('info'), warn: say('warn') }
-  const fitness = new WorkerHealth({
+  const health = new WorkerHealth({
     clock,
     log,
     runner: {
@@ -61,27 +61,27 @@ function machineWith(t: TestContext, state: { proof?: Proof; isHealedByRenewal?:
     },
   })
   t.after(async () => {
-    await fitness.stop()
+    await health.stop()
     assert.equal(clock.pending, 0, 'nothing is left to do')
   })
-  return { clock, machine, fitness }
+  return { clock, machine, health }
 }
 
 test('a machine that works finds out once for each compiler, and says nothing', async (t) => {
-  const { machine, fitness } = machineWith(t)
-  fitness.begin()
-  for (const toolchain of [GCC, GCC, CLANG, CLANG]) assert.equal(await fitness.objection(toolchain), undefined)
+  const { machine, health } = machineWith(t)
+  health.begin()
+  for (const toolchain of [GCC, GCC, CLANG, CLANG]) assert.equal(await health.objection(toolchain), undefined)
   assert.deepEqual(machine.proved, [GCC.driver, CLANG.driver])
-  assert.deepEqual(fitness.offered(), [GCC, CLANG])
+  assert.deepEqual(health.offered(), [GCC, CLANG])
   assert.deepEqual([machine.told, machine.said], [0, []])
 })
 
 test('one that cannot run compiles says so, takes none, and offers itself again when it can', async (t) => {
-  const { clock, machine, fitness } = machineWith(t, { proof: BROKEN })
-  fitness.begin()
-  assert.equal(await fitness.objection(GCC), 'busy')
-  assert.equal(await fitness.objection(CLANG), 'busy')
-  assert.equal(fitness.trouble, 'making a cell: EPERM')
+  const { clock, machine, health } = machineWith(t, { proof: BROKEN })
+  health.begin()
+  assert.equal(await health.objection(GCC), 'busy')
+  assert.equal(await health.objection(CLANG), 'busy')
+  assert.equal(health.trouble, 'making a cell: EPERM')
   assert.deepEqual(machine.said, ['warn compiles for peers cannot be run: none is taken until they can'])
   assert.equal(machine.told, 1)
 
@@ -90,83 +90,83 @@ test('one that cannot run compiles says so, takes none, and offers itself again 
   assert.equal(machine.told, 1, 'once is enough')
   machine.proof = FIT
   await clock.run(WORKER_RETRY_MAX_MS)
-  assert.equal(fitness.trouble, undefined)
+  assert.equal(health.trouble, undefined)
   assert.equal(machine.told, 2)
   assert.equal(machine.said.at(-1), 'info compiles for peers can be run again')
-  for (const toolchain of [GCC, CLANG]) assert.equal(await fitness.objection(toolchain), undefined)
+  for (const toolchain of [GCC, CLANG]) assert.equal(await health.objection(toolchain), undefined)
 })
 
 test('what helps to be made anew is made anew, and no peer hears of it', async (t) => {
-  const { machine, fitness } = machineWith(t, { proof: BROKEN, isHealedByRenewal: true })
-  assert.equal(await fitness.objection(GCC), undefined)
+  const { machine, health } = machineWith(t, { proof: BROKEN, isHealedByRenewal: true })
+  assert.equal(await health.objection(GCC), undefined)
   assert.equal(machine.renewed, 1)
   assert.deepEqual([machine.told, machine.said], [0, []])
 })
 
 test('a compiler that gives other code is offered to nobody, others are', async (t) => {
-  const { clock, machine, fitness } = machineWith(t)
+  const { clock, machine, health } = machineWith(t)
   machine.clang = UNFIT
-  assert.equal(await fitness.objection(CLANG), 'toolchain-missing')
-  assert.equal(await fitness.objection(GCC), undefined)
-  assert.deepEqual(fitness.offered(), [GCC])
+  assert.equal(await health.objection(CLANG), 'toolchain-missing')
+  assert.equal(await health.objection(GCC), undefined)
+  assert.deepEqual(health.offered(), [GCC])
   assert.deepEqual(machine.said, ['warn a compiler cannot be used for peers'])
 
   machine.clang = FIT
   await clock.run(WORKER_RETRY_MIN_MS)
-  assert.deepEqual(fitness.offered(), [GCC, CLANG])
-  assert.equal(await fitness.objection(CLANG), undefined)
+  assert.deepEqual(health.offered(), [GCC, CLANG])
+  assert.equal(await health.objection(CLANG), undefined)
   assert.equal(machine.told, 2)
 })
 
 test('a compiler that was removed is no longer tried', async (t) => {
-  const { clock, machine, fitness } = machineWith(t, { proof: BROKEN })
-  assert.equal(await fitness.objection(GCC), 'busy')
+  const { clock, machine, health } = machineWith(t, { proof: BROKEN })
+  assert.equal(await health.objection(GCC), 'busy')
   machine.installed = []
   await clock.run(WORKER_RETRY_MIN_MS)
-  assert.equal(fitness.trouble, undefined)
+  assert.equal(health.trouble, undefined)
   assert.equal(clock.pending, 0)
 })
 
 test('a job that could not be run has the machine look at itself, but not again and again', async (t) => {
-  const { clock, machine, fitness } = machineWith(t)
-  assert.equal(await fitness.objection(GCC), undefined)
+  const { clock, machine, health } = machineWith(t)
+  assert.equal(await health.objection(GCC), undefined)
   machine.proof = BROKEN
-  fitness.doubt(GCC, 'the sandbox ended')
+  health.doubt(GCC, 'the sandbox ended')
   await clock.run(0)
-  assert.equal(fitness.trouble, undefined, 'it was fit a moment ago')
+  assert.equal(health.trouble, undefined, 'it was fit a moment ago')
   await clock.run(WORKER_DOUBT_MS)
-  for (let job = 0; job < 10; job += 1) fitness.doubt(GCC, 'the sandbox ended')
+  for (let job = 0; job < 10; job += 1) health.doubt(GCC, 'the sandbox ended')
   await clock.run(0)
-  assert.equal(fitness.trouble, 'making a cell: EPERM')
+  assert.equal(health.trouble, 'making a cell: EPERM')
   assert.equal(machine.proved.length, 3, 'once before, and once more after all was made anew')
 })
 
 test('so do compiles that all end with an error, where one that goes well shows that all is fine', async (t) => {
-  const { clock, machine, fitness } = machineWith(t)
-  assert.equal(await fitness.objection(GCC), undefined)
+  const { clock, machine, health } = machineWith(t)
+  assert.equal(await health.objection(GCC), undefined)
   await clock.run(WORKER_DOUBT_MS)
   machine.proof = UNFIT
-  for (let job = 0; job < 3 * COMPILE_FAILURES_DOUBTFUL; job += 1) fitness.ended(GCC, job % 3 === 0 ? 0 : 1)
+  for (let job = 0; job < 3 * COMPILE_FAILURES_DOUBTFUL; job += 1) health.ended(GCC, job % 3 === 0 ? 0 : 1)
   await clock.run(0)
   assert.equal(machine.proved.length, 1)
-  for (let job = 0; job < COMPILE_FAILURES_DOUBTFUL; job += 1) fitness.ended(GCC, 1)
+  for (let job = 0; job < COMPILE_FAILURES_DOUBTFUL; job += 1) health.ended(GCC, 1)
   await clock.run(0)
-  assert.equal(await fitness.objection(GCC), 'toolchain-missing')
+  assert.equal(await health.objection(GCC), 'toolchain-missing')
 })
 
 test('errors in sources cause no test, however many there are', (t) => {
-  const { machine, fitness } = machineWith(t)
+  const { machine, health } = machineWith(t)
   const stderr = Buffer.from('\x1b[1ma.c:1:22: \x1b[0m\x1b[0;1;31merror: \x1b[0muse of undeclared identifier\r\n')
-  for (let count = 0; count < 100; count += 1) fitness.ended(CLANG, 1, stderr)
+  for (let count = 0; count < 100; count += 1) health.ended(CLANG, 1, stderr)
   assert.deepEqual(machine.proved, [])
 })
 
 test('a withdrawn compiler is listed with its reason until it passes again', async (t) => {
-  const { clock, machine, fitness } = machineWith(t)
+  const { clock, machine, health } = machineWith(t)
   machine.clang = UNFIT
-  await fitness.objection(CLANG)
-  assert.deepEqual(fitness.withdrawn(), [{ ...CLANG, reason: 'differs' }])
+  await health.objection(CLANG)
+  assert.deepEqual(health.withdrawn(), [{ ...CLANG, reason: 'differs' }])
   machine.clang = FIT
   await clock.run(WORKER_RETRY_MAX_MS)
-  assert.deepEqual([fitness.withdrawn(), fitness.offered()], [[], [GCC, CLANG]])
+  assert.deepEqual([health.withdrawn(), health.offered()], [[], [GCC, CLANG]])
 })

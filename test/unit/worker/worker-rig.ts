@@ -105,7 +105,7 @@ export function workerBench({
   ownFiles = {},
   clock = systemClock,
   cache = NO_CACHE,
-  fitness = FIT,
+  health = FIT,
   own = new Slots(slots),
   toolchain = GCC,
 }: {
@@ -117,7 +117,7 @@ export function workerBench({
   readonly ownFiles?: Readonly<Record<string, string>>
   readonly clock?: Clock
   readonly cache?: Pick<WorkerCache, 'job'>
-  readonly fitness?: Pick<WorkerHealth, 'objection' | 'ended' | 'doubt'>
+  readonly health?: Pick<WorkerHealth, 'objection' | 'ended' | 'doubt'>
   readonly toolchain?: Toolchain
 } = {}): WorkerBench {
   const runs: RunRequest[] = []
@@ -162,7 +162,7 @@ export function workerBench({
     files,
     table: new PathTable({ files, clock }),
     cache,
-    fitness,
+    health,
   })
   const mesh = {
     handle: (_protocol: string, given: typeof handler) => {
