@@ -40,6 +40,12 @@ export const OPTIONS: readonly BuildOption[] = [
     help: 'Compile every file, and [replace its cached result](cache.md#removing-a-wrong-result) in the whole mesh. Use it if you suspect that a cached result is wrong.',
   },
   {
+    names: ['--cache-commands'],
+    variable: 'HG_CACHE_COMMANDS',
+    value: 'on',
+    help: 'Also cache the [other commands](commands.md) of make and ninja, such as libtool, generators and Fortran compilers. It works only on Linux.',
+  },
+  {
     names: ['--shared-debug-info'],
     // Not HG_SHARED_DEBUG_INFO: a node that this build starts inherits that, and later builds have not opted in.
     variable: 'HG_DEBUG_INFO',

@@ -7,6 +7,7 @@ import type { MissReason, SharingAdvice } from '../../cache/miss-reason.ts'
 import type { ReasonWithCause, Uncached } from '../../cache/uncached.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
+import { CommandLog } from './command-log.ts'
 import type { FilesRead } from './files-read.ts'
 
 /** Where a call's result came from. */
@@ -214,6 +215,7 @@ export class JobLog {
   readonly #listeners = new Set<JobListener>()
   readonly #builds = new Map<string, JobTotals>()
   readonly totals: JobTotals = newTotals()
+  readonly commands = new CommandLog()
 
   /** Lists a call as running. Returns a function to call when it has ended. */
   begin(job: RunningJob): () => void {

@@ -1,0 +1,80 @@
+import { AgingMap } from '../../base/collections/aging-map.ts'
+import { getOrInsert } from '../../base/collections/memoize.ts'
+
+/** Why a command of make or ninja has run although `--cache-commands` was on. */
+export const COMMAND_REASONS = [
+  'first-run', // No earlier run with these inputs is known, or it ended less than a second before.
+  'second-run', // It has agreed with an earlier run, so its result is stored now.
+  'differs', // An earlier run with these inputs gave other outputs.
+  'too-quick',
+  'failed',
+  'test-or-install',
+  'cache-off', // `--no-cache`, `--recache` or `--verify`.
+  'no-output',
+  'writes-elsewhere', // The cause is the path.
+  'special-output', // The cause is the path of a hard link or a device, or of a file with an owner, time or attribute of its own.
+  'outside-input', // The cause is standard input, an inherited descriptor, a terminal, a device or a file of the kernel.
+  'side-effect', // The cause is the network, a signal, a lock or a system call.
+  'outlives', // It has left a process running.
+  'changed', // Another program has changed the cause meanwhile.
+  'unobservable', // The cause is a privileged program, a debugger or a sanitizer.
+  'inner-call', // The inputs of a compiler call within it are not known. The cause is that call's subject.
+  'too-large',
+] as const
+
+export type CommandReason = (typeof COMMAND_REASONS)[number]
+
+/** A command that has ended. */
+export interface CommandRecord {
+  readonly build: string | undefined
+  /** The start of its command line. */
+  readonly command: string
+  /** Its CPU time outside compiler calls. For a hit or a command that is no longer observed, that of an earlier run. */
+  readonly cpuMs: number
+  /** Undefined for a hit. */
+  readonly reason: CommandReason | undefined
+  readonly cause?: string | undefined
+  /** Whether other machines must not learn of it. */
+  readonly isPrivate: boolean
+}
+
+export interface CommandTotals {
+  count: number
+  cached: number
+  /** The CPU time of the commands that ran, and the time that the hits have saved. */
+  cpuMs: number
+  savedCpuMs: number
+  /** The costliest commands that ran, in descending order. */
+  readonly uncached: CommandRecord[]
+}
+
+const BUILDS_MAX = 64
+export const UNCACHED_COMMANDS_MAX = 20
+
+/** Counts the commands of recent builds. */
+export class CommandLog {
+  readonly #builds = new AgingMap<string, CommandTotals>(BUILDS_MAX)
+
+  /** Undefined if the build had no such command. */
+  of(build: string): CommandTotals | undefined {
+    return this.#builds.get(build)
+  }
+
+  add(record: CommandRecord): void {
+    if (record.build === undefined) return
+    const totals = getOrInsert(this.#builds, record.build, newTotals)
+    totals.count += 1
+    if (record.reason === undefined) {
+      totals.cached += 1
+      totals.savedCpuMs += record.cpuMs
+      return
+    }
+    totals.cpuMs += record.cpuMs
+    totals.uncached.push(record)
+    totals.uncached.sort((one, other) => other.cpuMs - one.cpuMs).splice(UNCACHED_COMMANDS_MAX)
+  }
+}
+
+function newTotals(): CommandTotals {
+  return { count: 0, cached: 0, cpuMs: 0, savedCpuMs: 0, uncached: [] }
+}
