@@ -13,6 +13,7 @@ static const struct {
     {"--no-remote", "HG_REMOTE", "off"}, {"--no-cache", "HG_CACHE", "off"}, {"--no-fallback", "HG_FALLBACK", "off"},
     {"--quiet", "HG_QUIET", "1"},        {"-v", "HG_VERBOSE", "1"},         {"--recache", "HG_CACHE", "replace"},
     {"--compatible", "HG_COMPATIBLE", "on"}, {"--shared-debug-info", "HG_DEBUG_INFO", "shared"},
+    {"--cache-commands", "HG_CACHE_COMMANDS", "on"},
 };
 enum { OPTION_COUNT = sizeof OPTIONS / sizeof *OPTIONS };
 

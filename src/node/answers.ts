@@ -140,6 +140,7 @@ export function answers({
       (args) => {
         const [id = '', command = '', cwd = ''] = ['build', 'command', 'cwd'].map((name) => text(args, name))
         if (id !== '') recorder.begin({ id, command, cwd, compilesLeft: () => speculator?.compilesLeft(id) })
+        if (id !== '' && field(args, 'cachesCommands') === true) jobs.commands.begin(id)
         const named = field(args, 'destinations')
         privacy.buildBegins(id, texts(args, 'keptLocal'), {
           cwd,
@@ -181,8 +182,10 @@ export function answers({
         await counted(build)
         const begun = history.build(build)
         const losses = begun === undefined ? [] : lost.during(begun)
+        const commands = jobs.commands.of(build)
         return {
           ...buildSummary(jobs.build(build), 0),
+          ...(commands?.count && { commands: commands.count, commandsCached: commands.cached }),
           ...(losses.length > 0 && { lost: losses }),
           ...(speculator?.leftCoresIdle(build) && { leftCoresIdle: true }),
         }

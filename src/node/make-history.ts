@@ -9,6 +9,7 @@ import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { type BuildPage, ownActivity } from '../status/activity.ts'
 import { isLoopback } from '../status/gateway/admission.ts'
 import { BuildRecorder, type BuildRecorderComponents } from '../status/history/build-recorder.ts'
+import { listedCommands } from '../status/history/command-history.ts'
 import { firstDayOf } from '../status/history/day-counts.ts'
 import { History } from '../status/history/history.ts'
 import { HISTORY_TABLES } from '../status/history/history-file.ts'
@@ -30,7 +31,10 @@ export function startHistory(
     cores,
     database: openTables(join(stateDirectory, 'history.sqlite'), HISTORY_TABLES, log),
   })
-  const recorder = new BuildRecorder({ clock, random, history, jobs, ...watched, self: { name: settings.name, cores } })
+  const canCacheCommands = process.platform === 'linux' && settings.launcherHits !== 'off'
+  const self = { name: settings.name, cores, canCacheCommands }
+  const recorder = new BuildRecorder({ clock, random, history, jobs, ...watched, self })
+  jobs.commands.subscribe((build, totals) => history.commands.set(build, totals))
   jobs.subscribe((record, called) => recorder.add(record, called))
   stops.add(() => history.stop())
   stops.add(() => recorder.stop())
@@ -66,7 +70,7 @@ export function shareActivity(
     const { savedCpuMs, cpuMsByClient } = history.stats(firstDayOf(7, clock.wallTime()))
     return { savedCpuMs, cpuMsByClient }
   }
-  const activityOf = ({ history, running }: ActivitySource): OwnActivity => ({
+  const activityOf = ({ history, running, commands }: ActivitySource): OwnActivity => ({
     self: mesh.self,
     job: (id) => {
       const found = history.job(id)
@@ -78,9 +82,9 @@ export function shareActivity(
     }),
     build: (id): BuildPage => {
       const build = history.build(id)
-      return build === undefined
-        ? null
-        : { ...self, build, jobs: history.jobsOf(id, ACTIVITY_JOBS_MAX), explanation: recorder.explain(build) }
+      if (build === undefined) return null
+      const jobs = history.jobsOf(id, ACTIVITY_JOBS_MAX)
+      return { ...self, build, jobs, explanation: recorder.explain(build), commands: commands(build) }
     },
   })
   const running = () => [...jobs.running(), ...jobs.runningGuesses()]
@@ -88,7 +92,9 @@ export function shareActivity(
   mesh.handle(ACTIVITY_PROTOCOL, activityHandler({ clock, own: shared }))
   const client = (own: OwnActivity) =>
     new MeshActivity({ clock, sessions, own, peers: () => peers.alive().map(({ id }) => id) })
-  const forUser = client(activityOf({ history, running }))
+  const forUser = client(
+    activityOf({ history, running, commands: ({ id }) => listedCommands(history.commands.of(id)) }),
+  )
   const isPageLocal = settings.httpHost === 'localhost' || isLoopback(settings.httpHost)
   return { forUser, forPages: isPageLocal ? forUser : client(shared) }
 }

@@ -5,6 +5,7 @@ import type { JobStatus } from '../status/job-listing.ts'
 import { linkOf } from './bars.ts'
 import { type Advice, criticalPath, localReasons, reasonsMissed, slowest } from './build-insight.ts'
 import { Shares } from './builds.tsx'
+import { OtherCommands } from './commands.tsx'
 import { Explained } from './explanation.tsx'
 import { useFetched } from './fetched.ts'
 import { capital, counted, dayAndTime, describePlace, savedTime, shortFolder, span } from './labels.ts'
@@ -25,7 +26,7 @@ export function BuildView({ id, round }: { readonly id: string; readonly round: 
   return <Build page={page.value} />
 }
 
-function Build({ page: { id, name, build, jobs, explanation } }: { readonly page: NonNullable<BuildPage> }) {
+function Build({ page: { id, name, build, jobs, explanation, commands } }: { readonly page: NonNullable<BuildPage> }) {
   useTitle(build.command)
   const compiles = jobs.filter(({ compile }) => compile)
   const links = jobs.filter(({ link }) => link)
@@ -72,6 +73,7 @@ function Build({ page: { id, name, build, jobs, explanation } }: { readonly page
         advice={reasonsMissed(compiles)}
         groups={explanation?.misses}
       />
+      {commands && <OtherCommands commands={commands} />}
       <section class="card">
         <h2>Critical path</h2>
         <p class="muted">

@@ -1,6 +1,7 @@
 import { added, both, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
 import { ACTIVITY_JOBS_MAX, PEERS_MAX } from '../base/limits/limits.ts'
 import type { RunningJob } from '../execution/calls/job-log.ts'
+import { isBuildCommands } from './command-listing.ts'
 import { isExplanation } from './explanation/explanation.ts'
 import { isBuildStatus } from './history/builds.ts'
 import type { History } from './history/history.ts'
@@ -52,6 +53,8 @@ export const isBuildDetails = fields({
   build: isBuildStatus,
   jobs: list(isJobStatus, ACTIVITY_JOBS_MAX),
   explanation: added(isExplanation),
+  /** Only with `--cache-commands`. */
+  commands: added(isBuildCommands),
 })
 /** Null if the node does not have the build. */
 export const isBuildPage = nullable(isBuildDetails)

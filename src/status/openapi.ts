@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { type DescribedShape, fields, flag, type JsonSchema, type Shape, text } from '../base/data/shape.ts'
 import { ACTIVITY_JOBS_MAX } from '../base/limits/limits.ts'
 import { isBuildDetails, isJobDetails, isMeshBuilds, isMeshJobs } from './activity.ts'
+import { isBuildCommands } from './command-listing.ts'
 import { isExplanation } from './explanation/explanation.ts'
 import { isBuildStatus } from './history/builds.ts'
 import { isJobStatus } from './job-listing.ts'
@@ -69,6 +70,7 @@ const NAMES: ReadonlyMap<Shape<unknown>, string> = new Map<Shape<unknown>, strin
   [isJobStatus, 'Job'],
   [isBuildStatus, 'Build'],
   [isExplanation, 'Explanation'],
+  [isBuildCommands, 'Commands'],
   [isLiveNews, 'Event'],
   [isError, 'Error'],
 ])

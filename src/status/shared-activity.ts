@@ -5,7 +5,9 @@ import type { RunningJob } from '../execution/calls/job-log.ts'
 import { foldersIn } from '../execution/calls/named-paths.ts'
 import type { Privacy } from '../execution/privacy/privacy.ts'
 import { namedPaths } from '../tools/registry.ts'
+import type { BuildCommands } from './command-listing.ts'
 import type { BuildStatus } from './history/builds.ts'
+import { listedCommands } from './history/command-history.ts'
 import type { History } from './history/history.ts'
 import type { JobStatus } from './job-listing.ts'
 
@@ -13,16 +15,17 @@ import type { JobStatus } from './job-listing.ts'
 export interface ActivitySource {
   readonly history: Pick<History, 'job' | 'jobsOf' | 'jobsSince' | 'build' | 'builds'>
   readonly running: () => Iterable<RunningJob>
+  readonly commands: (build: BuildStatus) => BuildCommands | undefined
 }
 
-export interface SharedActivityComponents extends ActivitySource {
-  readonly history: ActivitySource['history'] & Pick<History, 'folders' | 'hasPrivateJob'>
+export interface SharedActivityComponents extends Omit<ActivitySource, 'commands'> {
+  readonly history: ActivitySource['history'] & Pick<History, 'folders' | 'hasPrivateJob' | 'commands'>
   readonly privacy: Pick<Privacy, 'marksFolders'>
 }
 
 /**
- * The activity that other machines may see: no job that was private or that a marker covers now, and no build that has
- * one. Markers are looked for at each request.
+ * The activity that other machines may see: no job or command that was private or that a marker covers now, and no build
+ * that has one. Markers are looked for at each request.
  */
 export function withoutPrivate({ history, running, privacy }: SharedActivityComponents): ActivitySource {
   /** Tests the directories of many jobs. Most share theirs, and usually none is marked. */
@@ -41,12 +44,15 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
     })
   }
 
-  /** Only its calls show what a build works on, so it is hidden until the first. */
+  /** Only its calls and commands show what a build works on, so it is hidden until the first. */
   const isShared = ({ id, cwd }: BuildStatus): boolean => {
     const calls = [...running()].filter(({ build }) => build === id)
-    const known = [...calls.map(({ isPrivate = false }) => isPrivate), history.hasPrivateJob(id)]
+    const commands = history.commands.of(id)
+    const hasPrivateCommand = commands?.hasPrivate || (commands?.folders?.length ? false : undefined)
+    const known = [...calls.map(({ isPrivate = false }) => isPrivate), history.hasPrivateJob(id), hasPrivateCommand]
     const folders = known.includes(false) && !known.includes(true) ? history.folders.ofBuild(id) : undefined
-    return folders !== undefined && !privacy.marksFolders([...new Set([cwd, ...folders, ...calls.flatMap(foldersOf)])])
+    const others = [cwd, ...calls.flatMap(foldersOf), ...(commands?.folders ?? [])]
+    return folders !== undefined && !privacy.marksFolders([...new Set([...folders, ...others])])
   }
 
   return {
@@ -54,6 +60,16 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
       const jobs = [...running()].filter(({ isPrivate }) => !isPrivate)
       const isUnmarked = unmarkedAmong(jobs.map(foldersOf))
       return jobs.filter((job) => isUnmarked(foldersOf(job)))
+    },
+    commands(build) {
+      const recorded = history.commands.of(build.id)
+      if (recorded === undefined || !isShared(build)) return undefined
+      const uncached = recorded.uncached
+        .filter(
+          ({ command }, index) => !privacy.marksFolders(pathsIn(command, recorded.uncachedFolders[index] ?? build.cwd)),
+        )
+        .map((each) => ({ ...each, cause: null })) // A cause may name a file of any project.
+      return listedCommands({ ...recorded, uncached })
     },
     history: {
       jobsOf: (...query) => sharedJobs(history.jobsOf(...query)),
@@ -84,6 +100,12 @@ function withoutHeaders({ noTree, uncached, ...job }: JobStatus): JobStatus {
     ...(noTree && { noTree: { reason: noTree.reason } }),
     ...(uncached && { uncached: { reason: uncached.reason } }),
   }
+}
+
+/** A shell command's directory, and each of its words that may be a path, also after an option such as `-I`. */
+function pathsIn(command: string, cwd: string): readonly string[] {
+  const words = command.split(/[\s"'`=,:;&|<>()]+/).map((word) => word.replace(/^(?:-[a-zA-Z]+|@)/, ''))
+  return [...new Set([cwd, ...words].map((word) => resolve(cwd, word)))]
 }
 
 function foldersOf({ cwd, subject }: RunningJob): readonly string[] {

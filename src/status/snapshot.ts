@@ -121,6 +121,9 @@ export const isBuildSummary = fields({
   /** Configure tests, and the cache hits among them. Nodes before 0.5.0 count them as compiles. */
   probes: added(number),
   probesCached: added(number),
+  /** With `--cache-commands`, the other commands of make and ninja, and the cache hits among them. */
+  commands: added(number),
+  commandsCached: added(number),
   /** The compiles that began before the build asked for them. */
   startedEarly: added(number),
   /** The duration of the longest link with clang's full LTO. */

@@ -64,6 +64,7 @@ const UNNOTED_READ =
 /** Files and directories there that may read in other ways, and why no plan depends on that. */
 export const READ_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/execution/planning/components.ts': 'passes the file system on to the checks after a run',
+  'src/observer/can-observe.ts': 'reads its own scratch files',
   'src/toolchain/toolchain-registry.ts': "searches the node's own PATH, and makes a table where there is no node",
   'src/tools/cc/client.ts': "warms up the compilers in the node's own PATH",
   'src/tools/cc/compatible/start-qualification.ts': "probes compilers in the node's own environment",
@@ -72,7 +73,6 @@ export const READ_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/tools/cc/option-allowlist/option.ts': "reads a variable of the node's own, which only tests set",
   'src/tools/cc/sharing/': 'gives advice',
   'src/tools/rustc/build-script.ts': 'finds directories for privacy, which a record leaves to the node',
-  'src/tools/shared/observed/observer-check.ts': 'reads its own scratch files',
   'src/tools/shared/observed/processor.ts': 'notes that its answer ends with the node',
   'src/tools/rustc/rustc-identity.ts': "finds the toolchains in the node's own RUSTUP_HOME",
   'src/tools/rustc/sharing-setup.ts': 'gives advice',

@@ -4,6 +4,7 @@ import { foldersIn } from '../../execution/calls/named-paths.ts'
 import { type NamedDestinations, namedDestinations } from '../../execution/privacy/named-destinations.ts'
 import { gccStylePaths } from '../../tools/shared/named-paths.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
+import { cachesCommands } from './cache-commands.ts'
 
 export interface BuildCommand {
   readonly words: readonly string[]
@@ -23,6 +24,7 @@ export interface BuildBeginning {
   readonly words: readonly string[]
   readonly cwd: string
   readonly destinations: NamedDestinations
+  readonly cachesCommands: boolean
   /** With `--no-remote`, the directories that it may work in. The node must know them even if nothing is compiled. */
   readonly keptLocal?: readonly string[]
 }
@@ -34,7 +36,13 @@ export function likelyCompiler([program]: readonly string[], env: BuildCommand['
 
 export function buildBeginning(build: string, { words, cwd, env }: BuildCommand): BuildBeginning {
   const [cc, cxx] = [env['CC'], env['CXX']].map((value = '') => (isCompilerName(value) ? basename(value) : undefined))
-  const command = { command: words.join(' '), words, cwd, variables: Object.keys(env) }
+  const command = {
+    command: words.join(' '),
+    words,
+    cwd,
+    variables: Object.keys(env),
+    cachesCommands: cachesCommands(env),
+  }
   const beginning = { build, ...command, cc, cxx, destinations: namedDestinations(env, cwd) }
   if (allowsRemote(Object.entries(env))) return beginning
   // Any argument may be a directory, as in `cmake --build DIR` and `make --directory=DIR`.

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ifThere } from '../../base/files/if-there.ts'
 import { NODE_STOPPED } from '../../base/launcher/launcher-constants.ts'
+import { commandCounts } from '../../status/command-listing.ts'
 import { currentAdvice } from '../../status/current-advice.ts'
 import { countedReason, splitByCause } from '../../status/reasons.ts'
 import { type BuildSummary, isBuildSummary, isNodeStatus } from '../../status/snapshot.ts'
@@ -30,7 +31,12 @@ const PEERS_SHOWN = 5
 /** `142 compiles: 20 cached, 76 on fast-box, 40 on pi, 6 here (6 with warnings) · 4 configure tests · 12.3 s` */
 export function summaryLine(summary: BuildSummary, ms: number): string {
   const early = summary.startedEarly ? [`${summary.startedEarly} started early`] : []
-  return [compilesPart(summary), ...early, ...probesPart(summary), ...linksPart(summary), elapsed(ms)].join(' · ')
+  const others = [...probesPart(summary), ...linksPart(summary), ...commandsPart(summary)]
+  return [compilesPart(summary), ...early, ...others, elapsed(ms)].join(' · ')
+}
+
+function commandsPart({ commands = 0, commandsCached = 0 }: BuildSummary): readonly string[] {
+  return commands === 0 ? [] : [commandCounts({ count: commands, cached: commandsCached })]
 }
 
 function probesPart({ probes = 0, probesCached = 0 }: BuildSummary): readonly string[] {
@@ -88,7 +94,9 @@ export async function printSummary(
   findMissed: () => string | undefined,
 ): Promise<BuildSummary | undefined> {
   const counts = await ask('build-summary', isBuildSummary, { build }).catch(() => undefined)
-  const bypassed = counts?.compiles === 0 && !counts.linksCached && !counts.probes ? findMissed() : undefined
+  // Other commands explain new objects: a hit restores them, and a Fortran compiler writes them.
+  const isEmpty = counts?.compiles === 0 && !counts.linksCached && !counts.probes && !counts.commands
+  const bypassed = isEmpty ? findMissed() : undefined
   if (counts === undefined) report(NODE_STOPPED)
   else report(bypassed ?? summaryLine(counts, ms))
   const sharing = counts?.sharing && currentAdvice(counts.sharing)

@@ -18,6 +18,7 @@ import { askNetworks, openMeshLine } from '../network-notices.ts'
 import { buildBeginning } from './build-beginning.ts'
 import { finishStorage } from './build-storage.ts'
 import { BUILD_ID_BYTES, NODE_RESTARTED, printSummary } from './build-summary.ts'
+import { cachesCommands, publishesRecords } from './cache-commands.ts'
 import {
   commandOf,
   environmentDigest,
@@ -100,6 +101,7 @@ export class KnownBuilds implements BuildStarter {
     const begunAt = clock.wallTime()
     const { cwd, env: given } = launcher.hello
     const env = Object.fromEntries(environmentOf({ hello: { env: [...given, ...changes] } }))
+    if (cachesCommands(env) && !publishesRecords(this.#stateDirectory)) return // `hgbuild` says why.
     const beginning = buildBeginning(build, { words, cwd, env })
     const fit = await ask('fit', isNodeFit, beginning.destinations)
     // The key file has changed, or another build has started this node, which `hgbuild` may replace.

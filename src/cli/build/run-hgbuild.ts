@@ -30,6 +30,7 @@ import { buildBeginning, likelyCompiler } from './build-beginning.ts'
 import { writeRecords } from './build-records.ts'
 import { finishStorage } from './build-storage.ts'
 import { BUILD_ID_BYTES, NODE_RESTARTED, printSummary } from './build-summary.ts'
+import { cachesCommands, whyCommandsAreNotCached } from './cache-commands.ts'
 import { hgbuildHelp, parseHgbuild } from './hgbuild-options.ts'
 import { describeBuild } from './known-build.ts'
 import { missedCompiles } from './missed-compiles.ts'
@@ -258,7 +259,10 @@ async function runPlaced(
   const { run } = components
   const { launcher, stateDirectory, env } = init
   const [program = ''] = command
-  if (launcher === undefined) return run({ words: command, env })
+  if (launcher === undefined) {
+    warnOfUncachedCommands(init, command, { hasNode: false, catchesPaths: false }, report)
+    return run({ words: command, env })
+  }
   if (looksLikeCompiler(program)) {
     // The launcher sent us to start a node; HG_NODE_STARTED keeps it from doing so again.
     const started = { ...env, HG_HOME: stateDirectory, HG_NODE_STARTED: '1' }
@@ -284,6 +288,8 @@ async function runBuild(
       if (node.kind !== 'none') report(`compiling locally because the compiler wrappers could not be set up: ${why}`)
     },
   )
+  const facts = { hasNode: node.kind !== 'none', catchesPaths: routed?.catchesPaths === true }
+  const hasWarned = warnOfUncachedCommands(init, command, facts, report)
   const begun = clock.now()
   const begunAt = clock.wallTime()
   if (routed === undefined) return run({ words: command, env })
@@ -296,14 +302,16 @@ async function runBuild(
   const release = inner ? undefined : await components.holdBuild(build)
   const work = async () => {
     const words = await withNinjaJobs({ ...routed, cwd }, () => slotsOfMesh(components, node))
-    return run({ words, env: { ...routed.env, ...markedBuildVariables(cwd) } })
+    const switchedOff = hasWarned && { HG_CACHE_COMMANDS: 'off' }
+    return run({ words, env: { ...routed.env, ...markedBuildVariables(cwd), ...switchedOff } })
   }
   const isShown = !inner && init.screen !== undefined && showsProgress(command, env)
   const line = isShown ? new ProgressLine(init.screen) : undefined
   const ended = line === undefined ? work() : withProgress({ ask, clock, line }, build, work)
   await Promise.race([ended, nextTurn()]) // The command starts first.
   // The launcher ends a remembered build with its summary, which a single compile must not print in a script.
-  if (!inner && !isOneCompile(command)) remember(ask, init, routed, routedAt)
+  // Nor would it repeat the warning.
+  if (!inner && !isOneCompile(command) && !hasWarned) remember(ask, init, routed, routedAt)
   const ending = await ended
   if (inner) return ending // An outer hgbuild prints the summary.
   release?.()
@@ -323,6 +331,19 @@ async function runBuild(
   for (const line of storageLines) report(line)
   if (counts !== undefined && hasRestarted) report(NODE_RESTARTED)
   return ending
+}
+
+/** Says so if `--cache-commands` has no effect on a build, and returns whether it did. An outer hgbuild has done that already. */
+function warnOfUncachedCommands(
+  init: PlacedInit,
+  command: readonly string[],
+  facts: { readonly hasNode: boolean; readonly catchesPaths: boolean },
+  report: (line: string) => void,
+): boolean {
+  if (!cachesCommands(init.env) || init.env.HG_BUILD !== undefined || isOneCompile(command)) return false
+  const why = whyCommandsAreNotCached({ ...init, ...facts })
+  if (why !== undefined) report(`--cache-commands has no effect because ${why}`)
+  return why !== undefined
 }
 
 /** Sends the node a record of how this build was started, so that it can start the next one without Node.js. */

@@ -1,5 +1,6 @@
 import { printable } from '../../base/data/printable.ts'
 import { nullable } from '../../base/data/shape.ts'
+import { type BuildCommands, commandGroups, commandsText } from '../../status/command-listing.ts'
 import {
   type ExplainedBuild,
   isExplainedBuild,
@@ -47,7 +48,7 @@ export async function whyBuild({ flags }: CommandCall, { ask, clock, env, termin
 
 /** The advice comes last, so that it stays on the screen in a large mesh. */
 export function buildText(
-  { build, explanation }: ExplainedBuild,
+  { build, explanation, commands }: ExplainedBuild,
   now: number,
   columns = Number.POSITIVE_INFINITY,
   paint: Paint = PLAIN,
@@ -86,10 +87,31 @@ export function buildText(
     ...(lookAhead ? [`${paint.strong('Looking ahead:')}\n${indented(lookAheadText(lookAhead, elapsed))}`] : []),
     ...reasons('Why locally:', local),
     ...reasons('Why not from the cache:', misses),
+    ...(commands ? [otherCommands(commands, columns, paint)] : []),
     bestChange === null
       ? `${NO_CHANGE}\n`
       : `${paint.strong(`Best change, saving up to ${elapsed(bestChange.gainMs)}:`)}\n${indented(bestChange.why)}${indented(bestChange.remedy)}`,
   ].join('\n')
+}
+
+/** `--json` has more. */
+const COMMANDS_SHOWN = 10
+
+/** The costliest commands that were not cached, under their reasons. */
+function otherCommands(commands: BuildCommands, columns: number, paint: Paint): string {
+  const shown = commands.uncached.slice(0, COMMANDS_SHOWN)
+  const timeColumns = Math.max(0, ...shown.map(({ ms }) => elapsed(ms).length))
+  const paragraph = (text: string) => wrap(text, columns - 2).map((line) => `  ${line}`)
+  const row = (time: string, text: string) => cut(`    ${time.padStart(timeColumns)}  ${text}`, columns)
+  const lines = commandGroups(shown).flatMap(({ why, remedy = '', commands: uncached }) => [
+    ...paragraph(`Not cached: ${why}. ${remedy}`),
+    ...uncached.flatMap(({ command, cause, ms }) => [
+      row(elapsed(ms), command.replace(/\s+/g, ' ')),
+      // A path is useless without its end, so it is not cut.
+      ...(cause === null ? [] : [`${' '.repeat(timeColumns + 6)}cause: ${printable(cause)}`]),
+    ]),
+  ])
+  return `${[paint.strong('Other commands:'), ...paragraph(commandsText(commands, elapsed)), ...lines].join('\n')}\n`
 }
 
 /** One line for each cause of a group. */

@@ -29,6 +29,8 @@ export interface CommandRecord {
   readonly build: string | undefined
   /** The start of its command line. */
   readonly command: string
+  /** Its working directory. It tells whether a marker that is added later covers the command. */
+  readonly cwd?: string | undefined
   /** Its CPU time outside compiler calls. For a hit or a command that is no longer observed, that of an earlier run. */
   readonly cpuMs: number
   /** Undefined for a hit. */
@@ -45,36 +47,66 @@ export interface CommandTotals {
   cpuMs: number
   savedCpuMs: number
   /** The costliest commands that ran, in descending order. */
-  readonly uncached: CommandRecord[]
+  readonly uncached: (CommandRecord & { readonly reason: CommandReason })[]
+  hasPrivate: boolean
+  /** The commands' working directories. Undefined if one is unknown, or there are too many. */
+  folders: Set<string> | undefined
 }
 
-const BUILDS_MAX = 64
+export type CommandListener = (build: string, totals: CommandTotals) => void
+
+/** Totals are held for this many builds, the latest ones. */
+export const COMMANDS_BUILDS_MAX = 64
+/** Enough for a recursive make of a large project. */
+export const COMMAND_FOLDERS_MAX = 256
 export const UNCACHED_COMMANDS_MAX = 20
 
 /** Counts the commands of recent builds. */
 export class CommandLog {
-  readonly #builds = new AgingMap<string, CommandTotals>(BUILDS_MAX)
+  readonly #builds = new AgingMap<string, CommandTotals>(COMMANDS_BUILDS_MAX)
+  readonly #listeners = new Set<CommandListener>()
 
-  /** Undefined if the build had no such command. */
+  /** Calls `listener` whenever a build's totals have changed. */
+  subscribe(listener: CommandListener): void {
+    this.#listeners.add(listener)
+  }
+
+  /** Notes that a build has the option, even if none of its commands is ever counted. */
+  begin(build: string): void {
+    this.#update(build, () => undefined)
+  }
+
+  /** Undefined if the build did not have the option. */
   of(build: string): CommandTotals | undefined {
     return this.#builds.get(build)
   }
 
   add(record: CommandRecord): void {
-    if (record.build === undefined) return
-    const totals = getOrInsert(this.#builds, record.build, newTotals)
-    totals.count += 1
-    if (record.reason === undefined) {
-      totals.cached += 1
-      totals.savedCpuMs += record.cpuMs
-      return
-    }
-    totals.cpuMs += record.cpuMs
-    totals.uncached.push(record)
-    totals.uncached.sort((one, other) => other.cpuMs - one.cpuMs).splice(UNCACHED_COMMANDS_MAX)
+    if (record.build !== undefined) this.#update(record.build, (totals) => count(totals, record))
+  }
+
+  #update(build: string, change: (totals: CommandTotals) => void): void {
+    const totals = getOrInsert(this.#builds, build, newTotals)
+    change(totals)
+    for (const listener of this.#listeners) listener(build, totals)
   }
 }
 
 function newTotals(): CommandTotals {
-  return { count: 0, cached: 0, cpuMs: 0, savedCpuMs: 0, uncached: [] }
+  return { count: 0, cached: 0, cpuMs: 0, savedCpuMs: 0, uncached: [], hasPrivate: false, folders: new Set() }
+}
+
+function count(totals: CommandTotals, record: CommandRecord): void {
+  const { cwd, cpuMs, reason, isPrivate } = record
+  totals.count += 1
+  totals.hasPrivate ||= isPrivate
+  if (cwd === undefined || (totals.folders?.add(cwd).size ?? 0) > COMMAND_FOLDERS_MAX) totals.folders = undefined
+  if (reason === undefined) {
+    totals.cached += 1
+    totals.savedCpuMs += cpuMs
+    return
+  }
+  totals.cpuMs += cpuMs
+  totals.uncached.push({ ...record, reason })
+  totals.uncached.sort((one, other) => other.cpuMs - one.cpuMs).splice(UNCACHED_COMMANDS_MAX)
 }

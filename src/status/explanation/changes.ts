@@ -1,5 +1,6 @@
 import { programName } from '../../base/programs/program-name.ts'
 import { DEFAULT_TOOL, parseSubject } from '../../base/programs/tool-names.ts'
+import { buildsWithMakeOrNinja } from './build-goals.ts'
 import type { Change } from './explanation.ts'
 import { hasLeftGuesses, isMostlyEarly } from './look-ahead.ts'
 import { BUSY_SHARE, type Machine, OBSTACLES } from './machines.ts'
@@ -64,10 +65,31 @@ function avoidableMisses({ misses, build: { previousMisses = [] } }: Facts): rea
     }))
 }
 
-function otherCommands({ timeline: { time, calls, wallMs } }: Facts): readonly Change[] {
+/** A shorter build gains too little from `--cache-commands` to be worth its caveats. */
+const CACHE_COMMANDS_MIN_MS = 5_000
+const CACHE_COMMANDS =
+  'Try `hgbuild --cache-commands`, which caches such commands too, from the third build on. docs/commands.md describes its limits.'
+
+function mayGainFromCachedCommands({ build, timeline: { time, wallMs } }: Facts): boolean {
+  const isOffered = build.self.canCacheCommands === true && build.commands === undefined
+  const isSlow = wallMs >= CACHE_COMMANDS_MIN_MS && time.noCompilerMs > wallMs / 2
+  return isOffered && isSlow && buildsWithMakeOrNinja(build.command)
+}
+
+function otherCommands(facts: Facts): readonly Change[] {
+  const { time, calls, wallMs } = facts.timeline
+  const { commands } = facts.build
   const change = { code: 'other-commands', gainMs: time.noCompilerMs }
+  if (commands?.count) {
+    const why = 'the build waited for commands that were not cached'
+    const remedy = 'The list of other commands says why. More machines cannot shorten them.'
+    return [{ ...change, gainMs: Math.min(time.noCompilerMs, commands.cpuMs), why, remedy }]
+  }
+  const suggestion = mayGainFromCachedCommands(facts) ? CACHE_COMMANDS : undefined
   if (calls.length === 0) {
-    const remedy = 'If the build did compile, docs/recipes.md shows how to route its compilers through `hgbuild`.'
+    const routing = 'If the build did compile, docs/recipes.md shows how to route its compilers through `hgbuild`.'
+    const remedy =
+      suggestion === undefined ? routing : `${routing} Its time may also have gone into other commands. ${suggestion}`
     return [{ ...change, why: 'no compiler call of this build reached hybridgrid', remedy }]
   }
   const gaps: { readonly from: number; readonly to: number }[] = []
@@ -91,7 +113,9 @@ function otherCommands({ timeline: { time, calls, wallMs } }: Facts): readonly C
     {
       ...change,
       why,
-      remedy: 'Make those steps faster, or let them run beside the compiles. More machines cannot shorten them.',
+      remedy:
+        suggestion ??
+        'Make those steps faster, or let them run beside the compiles. More machines cannot shorten them.',
     },
   ]
 }

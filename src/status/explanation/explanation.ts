@@ -1,5 +1,6 @@
 import { added, fields, flag, list, nullable, number, type Shaped, text } from '../../base/data/shape.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
+import { isBuildCommands } from '../command-listing.ts'
 import { isBuildStatus } from '../history/builds.ts'
 
 /** More than there are reason codes. */
@@ -78,7 +79,12 @@ export const isExplanation = fields({
 export type Explanation = Shaped<typeof isExplanation>
 
 /** What `hg why` prints without a file. */
-export const isExplainedBuild = fields({ build: isBuildStatus, explanation: isExplanation })
+export const isExplainedBuild = fields({
+  build: isBuildStatus,
+  explanation: isExplanation,
+  /** Only with `--cache-commands`. */
+  commands: added(isBuildCommands),
+})
 export type ExplainedBuild = Shaped<typeof isExplainedBuild>
 
 export const TIME_PARTS = [

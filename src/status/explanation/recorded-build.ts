@@ -1,5 +1,6 @@
 import { added, fields, flag, list, nullable, number, type Shaped, text } from '../../base/data/shape.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
+import type { BuildCommands } from '../command-listing.ts'
 import type { LastCall } from '../job-listing.ts'
 
 /** A machine during one build. The numbers are averages, except for `slots`. */
@@ -31,10 +32,12 @@ export interface RecordedBuild {
   readonly command: string
   readonly startedAt: number
   readonly endedAt: number
-  readonly self: { readonly name: string; readonly cores: number }
+  readonly self: { readonly name: string; readonly cores: number; readonly canCacheCommands?: boolean }
   /** Undefined if they were not recorded. */
   readonly peers: readonly WatchedPeer[] | undefined
   readonly calls: readonly RecordedCall[]
+  /** Undefined if the build did not have `--cache-commands`. */
+  readonly commands?: BuildCommands | undefined
   /** A `LookAheadFinding`, if a peer could have taken guesses. */
   readonly lookAhead?: string | undefined
   /** Whether it failed or was interrupted. */

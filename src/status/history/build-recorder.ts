@@ -9,6 +9,7 @@ import type { ExplainedBuild, Explanation } from '../explanation/explanation.ts'
 import { PeerWatch } from '../explanation/peer-watch.ts'
 import type { RecordedBuild } from '../explanation/recorded-build.ts'
 import type { BuildStatus } from './builds.ts'
+import { listedCommands } from './command-history.ts'
 import type { BuildBeginning, BuildEnd, History } from './history.ts'
 
 export interface BuildRecorderComponents {
@@ -66,7 +67,15 @@ export class BuildRecorder {
   /** Undefined while the build runs. */
   explain({ id, command, startedAt, endedAt }: BuildStatus): Explanation | undefined {
     const { history, self } = this.#components
-    return endedAt === null ? undefined : explainBuild({ command, startedAt, endedAt, self, ...history.recorded(id) })
+    if (endedAt === null) return undefined
+    return explainBuild({
+      command,
+      startedAt,
+      endedAt,
+      self,
+      commands: history.commands.of(id),
+      ...history.recorded(id),
+    })
   }
 
   /** Explains the build that ended last. */
@@ -74,7 +83,8 @@ export class BuildRecorder {
     if (!this.#isIdeBusy()) this.#endIdeBuild()
     const build = this.#components.history.lastBuild()
     const explanation = build && this.explain(build)
-    return build && explanation ? { build, explanation } : null
+    const commands = build && listedCommands(this.#components.history.commands.of(build.id))
+    return build && explanation ? { build, explanation, ...(commands && { commands }) } : null
   }
 
   async stop(): Promise<void> {

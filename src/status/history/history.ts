@@ -16,6 +16,7 @@ import { isJobStatus, type JobStatus, type Stats } from '../job-listing.ts'
 import type { ProducedObject } from '../verification.ts'
 import { type BuildSums, BuildSumsCache, selectSums } from './build-sums.ts'
 import { type BuildStatus, expectedOf, isBuildStatus } from './builds.ts'
+import { CommandHistory } from './command-history.ts'
 import { type Amount, countsOf, dayOf, statsOf, summed } from './day-counts.ts'
 import { insertJob } from './insert-job.ts'
 import { JobFolders } from './job-folders.ts'
@@ -64,6 +65,7 @@ const EARLIER_BUILDS_MAX = 20
 /** The persistent record of this node's builds and compiles. */
 export class History {
   readonly folders: JobFolders
+  readonly commands: CommandHistory
   readonly #components: HistoryComponents
   readonly #tables: Tables
   readonly #sums = new BuildSumsCache()
@@ -78,6 +80,7 @@ export class History {
     this.#components = components
     this.#tables = components.database
     this.folders = new JobFolders(components.database)
+    this.commands = new CommandHistory(components.database)
   }
 
   start(): void {
@@ -135,6 +138,7 @@ export class History {
 
   /** Writes the queued jobs. Runs periodically and before each query. */
   write(): void {
+    if (this.commands.hasUnwritten) this.#transaction(() => this.commands.write())
     const jobs = this.#unwritten
     const amounts = this.#amounts
     if (jobs.length === 0 && amounts.length === 0) return
@@ -179,6 +183,7 @@ export class History {
         .get('UPDATE builds SET ended_at = ?, exit_code = ?, peers = coalesce(?, peers), look_ahead = ? WHERE id = ?')
         .run(now, exitCode, peers === undefined ? null : JSON.stringify(peers), lookAhead ?? null, id)
     })
+    this.commands.buildEnded(id)
   }
 
   /** The build that ended last. */

@@ -106,3 +106,12 @@ suite('hgbuild’s messages for', () => {
     })
   }
 })
+
+test('a build says once that --cache-commands has no effect, but no compile or inner build does', async () => {
+  const told = /^hybridgrid: --cache-commands has no effect because .+\nhybridgrid: 1 compile: 1 cached\n$/
+  assert.match(await wordsOf('--cache-commands make', { node: 'runs' }), told)
+  assert.match(await wordsOf('make', { node: 'runs', env: { HG_CACHE_COMMANDS: 'on' } }), told)
+  assert.equal(await wordsOf('--cache-commands -q make', { node: 'runs' }), '')
+  assert.equal(await wordsOf('--cache-commands make', { node: 'runs', env: { HG_BUILD: 'outer' } }), '')
+  assert.equal(await wordsOf('--cache-commands gcc -c x.c', { node: 'runs', stderrIsTerminal: true }), '')
+})
