@@ -19,6 +19,13 @@ const SHARED = [
   'wire',
 ]
 const ON_WINDOWS = 'src/launcher/windows'
+const OF_COMMAND_RUNNER = [
+  'src/tools/commands/native/*.c',
+  'src/observer/supervisor.c',
+  'src/launcher/records/{file-digests,node-state,sha256}.c',
+  'src/launcher/{agent-socket,compiler-name,crc32,descriptors,fatal,printable,process-state,program-file,received}.c',
+  'src/launcher/{scratch,signals,text,traced,user-path,utc-offset,wire,wrapper-record}.c',
+]
 
 interface NativeProgram {
   readonly name: string
@@ -87,6 +94,12 @@ const NATIVE: readonly NativeProgram[] = [
     kind: 'program',
     sources: (platform) => (platform === 'linux' ? ['src/observer/{observe,supervisor,tracer,system-calls}.c'] : []),
     without: 'unknown options, Rust programs and crates that load macros are then not cached',
+  },
+  {
+    name: 'run-command',
+    kind: 'program',
+    sources: (platform) => (platform === 'linux' ? OF_COMMAND_RUNNER : []),
+    without: '--cache-commands then has no effect',
   },
   {
     name: 'observe.so',

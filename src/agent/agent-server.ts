@@ -19,7 +19,7 @@ import { SocketLauncher } from './socket-launcher.ts'
 export interface AgentServerComponents {
   readonly clock: Clock
   readonly log: Logger
-  readonly serveLauncher: (launcher: LauncherConnection) => Promise<void>
+  readonly serveLauncher: (launcher: LauncherConnection) => Promise<unknown>
   /** If this sends the launcher no command, the launcher starts the build through Node. */
   readonly serveBuild: (launcher: BuildLauncher) => Promise<void>
   /** Resolves to what is wrong with the record that a launcher is about to use, if anything. */

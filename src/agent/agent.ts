@@ -16,7 +16,7 @@ import type { PlanningComponents } from '../execution/planning/components.ts'
 import { sparedMs } from '../execution/planning/spared-time.ts'
 import { Dependencies } from '../inputs/dependencies.ts'
 import type { BuildObserver } from './build-observer.ts'
-import type { CallRecorder } from './call-recorder.ts'
+import type { CallRecorder, ServedCall } from './call-recorder.ts'
 
 export type AgentComponents = ExecutorComponents &
   PlanningComponents & {
@@ -38,8 +38,14 @@ export interface WrapperFollower {
   follow(call: Call, launcher: LauncherConnection): Promise<Finished | 'handed-over' | undefined>
 }
 
-/** Serves one launcher: a tool plans its call, the executor runs the action, and the job log records it. Never rejects. */
-export async function serveLauncher(components: AgentComponents, launcher: LauncherConnection): Promise<void> {
+/**
+ * Serves one launcher: a tool plans its call, the executor runs the action, and the job log records it. Resolves to the call
+ * if it was one job. Never rejects.
+ */
+export async function serveLauncher(
+  components: AgentComponents,
+  launcher: LauncherConnection,
+): Promise<ServedCall | undefined> {
   const { clock, jobs, quiet, wrappers } = components
   const leave = quiet.enter()
   const given = callOf(launcher.hello, momentOf(clock))
@@ -60,11 +66,14 @@ export async function serveLauncher(components: AgentComponents, launcher: Launc
     await launcher.timeSlice?.()
     const plan = () => dependencies.during(() => tool.plan(call))
     const planned = call.hello.isTraced ? tracedCall(components, call) : await untilAbandoned(call, plan())
-    const finished = await serve(components, { ...call, timeSlice: undefined }, planned)
-    if (finished !== undefined) components.recorder?.served({ call, planned, dependencies, finished })
+    const end = await serve(components, { ...call, timeSlice: undefined }, planned)
+    const served = end && { call, planned, dependencies, ...end }
+    if (served !== undefined) components.recorder?.served(served)
+    return served
   } catch (error) {
     if (launcher.abandoned?.reason === GAVE_UP) recordGivenUp(components, call)
     else if (!launcher.closed.aborted) await tool.giveUp(launcher, error) // Otherwise its user has interrupted it.
+    return undefined
   } finally {
     counted()
     ended?.()
@@ -92,12 +101,14 @@ function recordGivenUp(components: AgentComponents, call: LauncherCall): void {
   record(components, call, planned, { kind: 'finished', place: { at: 'local', reason } })
 }
 
-/** Resolves to the call's outcome, if it was one job and not private. */
+type CallEnd = Pick<ServedCall, 'finished' | 'isPrivate'>
+
+/** Resolves to the call's outcome, if it was one job. */
 async function serve(
   components: AgentComponents,
   call: LauncherCall,
   planned: Planned | Untouched,
-): Promise<Finished | undefined> {
+): Promise<CallEnd | undefined> {
   const { split, reason } = planned.kind === 'untouched' ? planned : {}
   const runPart = loggedParts(components, split?.isOneAction ? call : undefined)
   if (split?.logsParts && (await untilAbandoned(call, split.serve(call, runPart)))) return undefined
@@ -112,8 +123,8 @@ function loggedParts(components: AgentComponents, whole: Call | undefined): RunP
   return async (part, plan) => {
     const call = { ...part, hello: part.launcher.hello, began: momentOf(components.clock), times: {} }
     const planned = await (plan?.(call) ?? components.toolFor(call).plan(call))
-    const finished = await serve(components, call, planned)
-    if (whole !== undefined && finished !== undefined) components.recorder?.served({ call: whole, planned, finished })
+    const end = await serve(components, call, planned)
+    if (whole !== undefined && end !== undefined) components.recorder?.served({ call: whole, planned, ...end })
   }
 }
 
@@ -131,7 +142,7 @@ async function runAndRecord(
   call: LauncherCall,
   planned: Planned | Untouched,
   followed?: Finished,
-): Promise<Finished | undefined> {
+): Promise<CallEnd> {
   const { jobs, privacy, namedPaths } = components
   const outputsEnded = privacy.trackOutputs(call, outputsOf(namedPaths(call.hello.compiler, call.hello.args), planned))
   const seesOtherFiles = planned.kind === 'untouched' && (planned.reason === 'other-files' || call.hello.isTraced)
@@ -154,7 +165,7 @@ async function runAndRecord(
     const finished = followed ?? (await untilAbandoned(call, run(components, call, planned, onShareable)))
     const isPrivate = outputsEnded(call.launcher.heldFiles) || running.isPrivate
     record(components, call, { ...planned, isPrivate }, finished)
-    return isPrivate ? undefined : finished
+    return { finished, isPrivate }
   } finally {
     outputsEnded()
     ended()

@@ -4,13 +4,14 @@ import type { Call } from '../execution/calls/call.ts'
 import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
 import type { Dependencies } from '../inputs/dependencies.ts'
 
-/** A call that is not private, after its launcher has exited. */
+/** A call, after its launcher has exited. */
 export interface ServedCall {
   readonly call: Call
   readonly planned: Planned | Untouched
   /** Undefined if `planned` is the plan of its only part. */
   readonly dependencies?: Dependencies
   readonly finished: Finished
+  readonly isPrivate: boolean
 }
 
 /** Leaves the records from which launchers repeat hits. */

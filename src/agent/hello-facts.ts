@@ -1,5 +1,5 @@
 import { isSha256 } from '../base/data/digest.ts'
-import { TRACED_VIEW } from '../base/launcher/launcher-constants.ts'
+import { COMMAND_ENTRY, TRACED_VIEW } from '../base/launcher/launcher-constants.ts'
 import { RECORD_ENTRY, RECORD_FAILURES, type RecordFailure } from '../base/launcher/record-constants.ts'
 import { isNormalPath } from '../base/paths/normal-path.ts'
 import { isProcessPath } from '../base/paths/process-path.ts'
@@ -19,6 +19,7 @@ export function withFacts(sent: LauncherHello): { readonly hello: LauncherHello;
   const offset = take('HG_UTC_OFFSET=') ?? ''
   const realCwd = take('HG_REAL_CWD=') ?? ''
   const [record = '', crc] = take(RECORD_ENTRY)?.split(' ') ?? []
+  const commandTracer = take(COMMAND_ENTRY)
   const [name = '', ...codes] = record.split(':')
   const failures = codes.flatMap((code) => FAILURE_BY_CODE.get(code) ?? [])
   const hasOffset = /^-?\d+$/.test(offset) && Math.abs(Number(offset)) <= UTC_OFFSET_MAX_SECONDS
@@ -29,6 +30,7 @@ export function withFacts(sent: LauncherHello): { readonly hello: LauncherHello;
     ...(hasOffset && { utcOffsetSeconds: Number(offset) }),
     ...(hasRealCwd && { realCwd }),
     ...(sent.fileView.endsWith(TRACED_VIEW) && { isTraced: true }),
+    ...(commandTracer !== undefined && { commandTracer }),
     ...(isSha256(name) && { record: { name, crc: crc === undefined ? undefined : Number(crc), failures } }),
     // Such a path would lead the node to its own directory.
     ...(isProcessPath(sent.cwd) && (hasRealCwd ? { cwd: realCwd } : { fileView: `${sent.fileView} ${sent.cwd}` })),

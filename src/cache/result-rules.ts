@@ -99,6 +99,11 @@ export class ResultRules {
     return this.#keys.has(prefixOf(key))
   }
 
+  /** The epoch of the key's rule, which is about its time in milliseconds since 1970; 0 without a rule. */
+  ruledAt(key: ActionKey): number {
+    return this.#keys.get(prefixOf(key))?.[2] ?? 0
+  }
+
   /** Whether some result for the key might be refused. */
   restricts(key: ActionKey): boolean {
     return this.#onlyProducer !== undefined || this.#producers.size > 0 || this.hasRule(key)

@@ -44,6 +44,11 @@ bool is_wrapped_build_tool(const char *path) {
   return is_among(NAMES, base_name(path), name_length(base_name(path)));
 }
 
+bool runs_commands(const char *path) {
+  static const char *const NAMES[] = COMMAND_STARTER_NAMES;
+  return is_among(NAMES, base_name(path), name_length(base_name(path)));
+}
+
 bool is_workspace_wrapper(char *const *argv) {
   static const char *const FIRST_ARGS[] = {"--crate-name", "-vV", "-", NULL};
   if (argv[0] == NULL || argv[1] == NULL || argv[2] == NULL || looks_like_compiler(argv[0])) return false;

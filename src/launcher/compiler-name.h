@@ -13,6 +13,9 @@ bool is_served(const char *path);
 /* Whether it is a build tool whose wrapper preloads our library, such as cargo. */
 bool is_wrapped_build_tool(const char *path);
 
+/* Whether it is make, ninja or another implementation of one of them. */
+bool runs_commands(const char *path);
+
 /* Whether this is `WRAPPER rustc …`, which cargo passes to RUSTC_WRAPPER if there is a wrapper for the workspace too. */
 bool is_workspace_wrapper(char *const *argv);
 

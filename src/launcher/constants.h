@@ -2,7 +2,10 @@
 #ifndef HG_CONSTANTS_H
 #define HG_CONSTANTS_H
 
+#define CACHE_COMMANDS_VARIABLE "HG_CACHE_COMMANDS"
 #define CALL_VARIABLE "HG_WRAPPER_CALL"
+#define COMMAND_ENTRY "HG_COMMAND_TRACER="
+#define COMMAND_TRACER_NAME "hg-command"
 #define COMPILER_VARIABLE "HG_LINK_COMPILER"
 #define DEFAULT_PATH "/usr/local/bin:/usr/bin:/bin"
 #define ENDED_BUILD "ended-build"
@@ -84,6 +87,7 @@
 #define OTHER_COMPILER_NAMES {"rustc", "clippy-driver", "nvcc", NULL}
 #define ANALYZER_NAMES {"clang-scan-deps", "clang-tidy", NULL}
 #define WRAPPED_BUILD_TOOL_NAMES {"make", "gmake", "ninja", "meson", "cargo", "rustup", NULL}
+#define COMMAND_STARTER_NAMES {"make", "gmake", "remake", "ninja", "ninja-build", "samu", NULL}
 #define DRIVER_MARKERS {"executing gcc version", "Clang Integrated Assembler", NULL}
 enum launcher_frame { HELLO = 1, QUERY = 2, EXITED = 3, OUTPUT = 4, FAILED = 5, BUILD = 6, GAVE_UP = 7, STATS = 8 };
 enum agent_frame { RUN = 65, EXEC = 66, WRITE = 67, DATA = 68, COMMIT = 69, TEMPORARY = 70, PRINT = 71, EXIT = 72, KILL = 73, KEEPALIVE = 74, ANSWER = 75, COPY = 76, COMPARE = 77, SHOW = 78, FLUSH = 79, STAT = 80 };

@@ -112,6 +112,18 @@ const char *interpreter_of(char line[SHEBANG_MAX_BYTES], const char *path) {
   return interpreter;
 }
 
+static bool is_program(const char *path) {
+  struct program program;
+  return path != NULL && open_program(&program, path, NULL) && close(program.fd) == 0;
+}
+
+bool can_start(const char *path) {
+  char line[SHEBANG_MAX_BYTES];
+  struct stat file;
+  if (is_program(path)) return true;
+  return stat(path, &file) == 0 && S_ISREG(file.st_mode) && access(path, X_OK) == 0 && is_program(interpreter_of(line, path));
+}
+
 bool is_recorded_file(const char *path, const char *record) {
   struct stat file;
   if (record == NULL || *record == '/' || stat(path, &file) < 0) return false;

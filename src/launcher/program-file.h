@@ -21,6 +21,9 @@ enum { SHEBANG_MAX_BYTES = 256 };
 /* The interpreter that a script's first line names, stored in `line`; NULL for any other file. */
 const char *interpreter_of(char line[SHEBANG_MAX_BYTES], const char *path);
 
+/* Whether `exec` will start this program or script, and give it no privileges. */
+bool can_start(const char *path);
+
 /* Whether `path` is still the file that `record`, which may be NULL, describes as `INODE SIZE MTIME`. */
 bool is_recorded_file(const char *path, const char *record);
 

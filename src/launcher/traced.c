@@ -25,15 +25,24 @@ static bool stops_for_signal(void) {
   return raise(SIGURG) == 0 && voluntary_switches() > before;
 }
 
-static bool find_tracer(void) {
+static long tracer_id(void) {
   static const char LABEL[] = "\nTracerPid:";
+  static long id = -1;
+  if (id >= 0) return id;
+  const char *line = strstr(system_text("/proc/self/status"), LABEL);
+  return id = line == NULL ? 0 : atol(line + strlen(LABEL));
+}
+
+static bool is_tracer_named(const char *line) { return strcmp(system_text(text("/proc/%ld/comm", tracer_id())), line) == 0; }
+
+long command_tracer(void) { return tracer_id() != 0 && is_tracer_named(COMMAND_TRACER_NAME "\n") ? tracer_id() : 0; }
+
+static bool find_tracer(void) {
   const char *ignores = getenv(IGNORE_TRACER_VARIABLE);
   if (ignores != NULL && *ignores != '\0' && !is_off(ignores)) return false;
-  const char *line = strstr(system_text("/proc/self/status"), LABEL);
-  long tracer = line == NULL ? 0 : atol(line + strlen(LABEL));
   /* /proc shows no tracer outside our PID namespace. A page fault can look like a stop, but not twice. */
-  if (tracer == 0) return stops_for_signal() && stops_for_signal();
-  return strcmp(system_text(text("/proc/%ld/comm", tracer)), OWN_TRACER_NAME "\n") != 0;
+  if (tracer_id() == 0) return stops_for_signal() && stops_for_signal();
+  return !is_tracer_named(OWN_TRACER_NAME "\n") && command_tracer() == 0;
 }
 
 bool is_traced(void) {
@@ -44,4 +53,5 @@ bool is_traced(void) {
 #else
 /* A debugger on macOS does not follow a build's children, and nothing there changes their paths through ptrace. */
 bool is_traced(void) { return false; }
+long command_tracer(void) { return 0; }
 #endif

@@ -10,4 +10,7 @@
 /* Whether a program other than our observer traces this process, unless the user has us ignore that. */
 bool is_traced(void);
 
+/* The process that observes the command to which this call belongs (src/tools/commands), or 0. */
+long command_tracer(void);
+
 #endif

@@ -40,7 +40,7 @@ import { Queries } from '../toolchain/queries.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
 import type { ToolClient } from '../tools/definition.ts'
 import { reasonText } from '../tools/reasons.ts'
-import { createClients, describeCall, namedPaths } from '../tools/registry.ts'
+import { createClients, createCommandCache, describeCall, namedPaths } from '../tools/registry.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import {
   type AheadPart,
@@ -135,13 +135,17 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     buildObserver: ahead?.ahead ?? NO_BUILD_OBSERVER,
     describe: describeCall,
   }
-  const repeats = makeRepeats(basics, { ...served, loadInterest, speculator, noteRepeatedLink: tools.noteRepeatedLink })
+  const { records, blobs } = client.localStore
+  const commands = createCommandCache({ ...served, records, blobs, verified: verification.verified })
+  const reporters = { noteRepeatedLink: tools.noteRepeatedLink, readOtherReport: commands.readReport }
+  const repeats = makeRepeats(basics, { ...served, loadInterest, speculator, ...reporters })
   const agent: AgentComponents = { ...served, recorder: repeats.recorder }
   const handlers = new Map([
     ...parts.answers(ahead, speculator, tools),
     ...peerAnswers(parts.shared.provenance, self),
     ...verificationAnswers(verification, parts),
     ...tools.answers,
+    ...commands.answers,
     ['last-guess', (source: unknown) => sources.lastGuess(String(source)) ?? null],
     ['record-failures', () => [...parts.privacy.checkRecords(), sources.check() ?? []].flat()],
     ['peer-failures', () => client.peerFailures.all()],
@@ -158,7 +162,9 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
       serveLauncher: (launcher) => {
         basics.reports.catchUp()
         tools.noteCall(launcher.hello)
-        return parts.loadInterest.during(() => serveLauncher(agent, launcher))
+        const serving = parts.loadInterest.during(() => serveLauncher(agent, launcher))
+        commands.noteCall(launcher, serving)
+        return serving
       },
       serveBuild: (launcher) => parts.builds.serve(launcher, answer),
       checkRecord: repeats.recorder.check,

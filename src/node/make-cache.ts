@@ -7,6 +7,7 @@ import { DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE } from '../base
 import { STORAGE_FLUSH_STOP_MS } from '../base/limits/storage-limits.ts'
 import { type StateFileName, stateFile } from '../base/state/state-files.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
+import { withoutCommandEntries } from '../cache/command-entry.ts'
 import { CompileCache } from '../cache/compile-cache.ts'
 import type { ActionKey } from '../cache/digest.ts'
 import { LocalEntries } from '../cache/gateway-store.ts'
@@ -95,7 +96,8 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const claims = new Claims({ clock })
   const outbound = outboundStore(cache, (key): boolean => outside.resultFolders.isMarked(key))
   const outside = openStorages(basics, { localStore: outbound, rules, self, meshKey })
-  const parts = { clock, log, self, members, localStore: outbound, claims, signatures, rules }
+  const forPeers = meshKey === undefined ? withoutCommandEntries(outbound) : outbound
+  const parts = { clock, log, self, members, localStore: forPeers, claims, signatures, rules }
   const memory = new ResultMemory(
     { clock, collectGarbage: bufferCollector(ownBuffers) },
     { memoryBytes: memoryBytes() },

@@ -15,7 +15,7 @@ import { START_STATE } from '../repeats/write-record.ts'
 import type { NodeBasics } from './node-basics.ts'
 
 export type RepeatsParts = Omit<AgentComponents, 'recorder'> &
-  Pick<RepeatedHitsComponents, 'previousActions' | 'speculator' | 'noteRepeatedLink'> &
+  Pick<RepeatedHitsComponents, 'previousActions' | 'speculator' | 'noteRepeatedLink' | 'readOtherReport'> &
   Pick<RecorderComponents, 'quiet'> & {
     readonly loadInterest: RepeatedHitsComponents['loadInterest'] & {
       readonly isActive: boolean

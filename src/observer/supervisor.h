@@ -5,12 +5,23 @@
 #ifndef HG_SUPERVISOR_H
 #define HG_SUPERVISOR_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
-/* Like `fork`. The child is killed if its parent dies, and the parent has to call `supervise`. */
-pid_t fork_program(void);
+struct supervision {
+  /* The tracer's name in /proc. */
+  const char *name;
+  /* These two run in the tracer, which has no open file. The program starts when `attach` has returned. */
+  bool (*attach)(pid_t program);
+  void (*follow)(pid_t program);
+  /* Runs in the supervisor when both children have ended, unless it is NULL. */
+  void (*ended)(void);
+};
 
-/* Waits for both children, and ends as the program did. `tracer` is negative if it could not be started. */
-_Noreturn void supervise(pid_t program, pid_t tracer);
+/*
+ * Returns only in the process that is to become the program, and says whether that is traced. The calling process becomes
+ * the supervisor, and ends as the program does.
+ */
+bool start_tracer(const struct supervision *supervision);
 
 #endif

@@ -82,7 +82,8 @@ export class Recorder implements Pick<CallRecorder, 'served'> {
     const { call, planned, finished, dependencies } = served
     const { cache, recache, verify, peer } = call.options
     const { name, failures = [] } = call.hello.record ?? {}
-    if (name === undefined || !cache || recache || verify || peer || hasOtherView(this.#components, call)) return
+    if (name === undefined || served.isPrivate || !cache || recache || verify || peer) return
+    if (hasOtherView(this.#components, call)) return
     // A configure test has new inputs for the same command line each time.
     if (planned.kind !== 'action' || planned.isProbe) return
     if (finished.lookup === undefined || finished.exitCode || finished.uncached) return

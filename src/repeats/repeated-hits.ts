@@ -26,6 +26,8 @@ export interface RepeatedHitsComponents
   readonly previousActions: Pick<PreviousActions, 'rememberLazily'>
   readonly loadInterest: Pick<LoadInterest, 'renew'>
   readonly noteRepeatedLink: (key: ActionKey) => void
+  /** Takes a line that is not about a compiler call, and returns whether it was one. */
+  readonly readOtherReport: (line: string, batch: RepeatedBatch) => boolean
   readonly speculator: Pick<Speculator, 'noteRepeated'> | undefined
 }
 
@@ -76,6 +78,7 @@ export class RepeatedHits {
     const batch: Batch = { privacy: new RepeatedBatch(), calls: new Map() }
     this.readAt = clock.now()
     for (const line of lines) {
+      if (this.#components.readOtherReport(line, batch.privacy)) continue
       const [start = '', pid, first = '', crc, build, summary] = line.split('\t')
       const id = `${start} ${pid}`
       if (summary !== undefined)

@@ -5,6 +5,7 @@ import type { NamedPathsOf } from '../execution/calls/named-paths.ts'
 import type { ToolchainKind } from '../toolchain/toolchain-kind.ts'
 import { CC } from './cc/definition.ts'
 import { CLANG_TIDY } from './clang-tidy/definition.ts'
+import { commandCache } from './commands/definition.ts'
 import type { ToolClient, ToolDefinition } from './definition.ts'
 import type { ClientHost } from './host.ts'
 import { NVCC } from './nvcc/definition.ts'
@@ -41,6 +42,9 @@ export function createClients(host: ClientHost) {
     },
   } satisfies ToolClient
 }
+
+/** Commands are no calls of a known program, so their tool stands apart. */
+export const createCommandCache = commandCache
 
 export function forEachTool<T>(create: (tool: ToolDefinition) => T): Readonly<Record<ToolName, T>> {
   return Object.fromEntries(TOOL_NAMES.map((name) => [name, create(TOOLS[name])])) as Record<ToolName, T>

@@ -10,6 +10,7 @@ const LINUX_PROGRAMS: readonly string[] = [
   'follow.so',
   'observe',
   'observe.so',
+  'run-command',
   'cuda-steps.so',
   'with-terminal',
 ]

@@ -28,6 +28,8 @@ const LIVE_ON_LINUX: ReadonlySet<number> = new Set(
   }),
 )
 const OVERLAY = 0x794c7630
+/** Those that are not `unknown`, for native programs. */
+export const FILE_SYSTEMS_WITH_CTIME: readonly number[] = [...LIVE_ON_LINUX, OVERLAY]
 
 /** The kind of the file system that holds `path`. Undefined if the path is gone. */
 export function fileSystemKind(path: string, platform = process.platform): FileSystemKind | undefined {

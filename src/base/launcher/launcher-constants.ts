@@ -49,3 +49,10 @@ export const WRAPPER_MARK = 'hg-stands-in'
 /** The marker and size of the preload library's configuration area. */
 export const TABLE_MARK = 'hg-written-here:'
 export const TABLE_MAX_BYTES = 48 * 1024
+
+/** Has make and ninja start their commands through the program that caches them. */
+export const CACHE_COMMANDS_VARIABLE = 'HG_CACHE_COMMANDS'
+/** The name in /proc of the process that observes such a command. */
+export const COMMAND_TRACER_NAME = 'hg-command'
+/** In the hello of a call within such a command, it precedes that process's ID. */
+export const COMMAND_ENTRY = 'HG_COMMAND_TRACER='

@@ -49,8 +49,10 @@ export function preloadLibrary(
   { clock, random }: PreloadComponents,
   { root, library, launcher, path, tools, wrappers, mirrors }: PreloadInit,
 ): Preload | undefined {
+  const commandRunner = join(dirname(launcher), 'run-command')
   const compilers = listed([
     ['=launcher', launcher],
+    ...(existsSync(commandRunner) ? [['=commands', commandRunner] as const] : []),
     ...byEveryPath(wrappers, path),
     ...[...mirrors].map(([entry, mirror]) => [`:${entry}`, mirror] as const),
   ])

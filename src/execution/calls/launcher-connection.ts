@@ -14,6 +14,8 @@ export type LauncherHello = Extract<FromLauncher, { type: 'hello' }> & {
   readonly utcOffsetSeconds?: number | undefined
   /** Set if another program, such as strace or proot, traces the launcher. */
   readonly isTraced?: boolean | undefined
+  /** The ID of the process that observes the command to which the call belongs, with `--cache-commands`. */
+  readonly commandTracer?: string | undefined
   /** Set if the launcher can repeat hits. */
   readonly record?: NamedRecord | undefined
 }

@@ -20,7 +20,7 @@ export type VerificationComponents = Omit<SamplerComponents, 'ledger' | 'wrongRe
 /** Checks the results of peers: a sample in idle time, and all of them under `--verify`. */
 export interface Verification extends ResultChecks {
   readonly totals: Readonly<SamplingTotals>
-  readonly verified: Pick<VerifiedBuilds, 'of'>
+  readonly verified: VerifiedBuilds
   /** The peers that were accused, suspected or quarantined since the last call, even before a restart. */
   takeUnreported(): readonly string[]
   /** The peers that gave a wrong result, but could not be quarantined for it. */

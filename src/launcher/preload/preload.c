@@ -15,6 +15,7 @@
 #include "../compiler-name.h"
 #include "../scratch.h"
 #include "build-variables.h"
+#include "command-runner.h"
 #include "hidden.h"
 #include "programs.h"
 #include "table.h"
@@ -36,6 +37,7 @@ __attribute__((constructor)) static void begin(void) {
   next_spawnp = (spawn_function *)dlsym(RTLD_NEXT, "posix_spawnp");
   hide_library();
   save_build_variables();
+  find_command_runner();
 }
 
 /* The arguments of one exec or spawn call. */
@@ -47,16 +49,33 @@ struct start {
   const posix_spawn_file_actions_t *actions;
   const posix_spawnattr_t *attributes;
   bool spawns;
+  /* The path of the program, if it is to be started through the program that caches commands. */
+  const char *command;
 };
 
+/* The longest PATH and the most arguments that are copied. */
+enum { PATH_VARIABLE_MAX_BYTES = 32 * 1024, ARGS_MAX = 8192 };
+
+static int start_as(const struct start *start, const char *file, char *const *env);
+
+static int start_command(struct start start, char *const *env) {
+  size_t count = 0;
+  while (start.argv[count] != NULL) count++;
+  if (count == 0 || count > ARGS_MAX) return -1;
+  const char *before[] = {command_runner(), own_path(), start.command};
+  SCRATCH(char *, argv, sizeof before / sizeof *before + count + 1);
+  memcpy(mempcpy(argv, before, sizeof before), start.argv, (count + 1) * sizeof *argv);
+  start.argv = argv;
+  start.command = NULL;
+  return start_as(&start, argv[0], env);
+}
+
 static int start_as(const struct start *start, const char *file, char *const *env) {
+  if (start->command != NULL && start_command(*start, env) == 0) return 0;
   if (!start->spawns) return (start->is_searched ? next_execvpe : next_execve)(file, start->argv, env);
   spawn_function *spawn = start->is_searched ? next_spawnp : next_spawn;
   return spawn(start->pid, file, start->actions, start->attributes, start->argv, env);
 }
-
-/* The longest PATH and the most arguments that are copied. */
-enum { PATH_VARIABLE_MAX_BYTES = 32 * 1024, ARGS_MAX = 8192 };
 
 /* Starts a program that runs without this library. It finds the wrappers in PATH. */
 static int start_other(const struct start *start, const char *file, char *const *env) {
@@ -102,15 +121,18 @@ static int start_launcher(struct start start, const char *compiler, char *const 
   memcpy(argv, start.argv, (count + 1) * sizeof *argv);
   argv[0] = (char *)compiler;
   start.argv = argv;
+  start.command = NULL;
   return start_in_build(&start, launcher, env, FOR_WRAPPER);
 }
 
-static int start_routed(const struct start *start, const char *file, char *const *env) {
+static int start_routed(const struct start *given, const char *file, char *const *env) {
   int error = errno;
+  struct start routed = *given, *start = &routed;
   const char *folders = start->is_searched ? getenv("PATH") : NULL;
   SCRATCH(char, buffer, search_bytes(file, folders));
   const char *path = start->is_searched ? find_program(buffer, file, folders) : file;
   struct route route = route_of(path);
+  if (route.wrapper == NULL && start->argv != NULL && is_cacheable_command(path)) start->command = path;
   errno = error;
   /* As a compiler's launcher, hgbuild passes on exactly the environment that it was started with. */
   bool is_launcher = is_hgbuild(file) && start->argv != NULL && start->argv[0] != NULL && start->argv[1] != NULL &&
@@ -164,13 +186,13 @@ REPLACES int execvp(const char *file, char *const argv[]) {
 
 REPLACES int posix_spawn(pid_t *pid, const char *file, const posix_spawn_file_actions_t *actions,
                          const posix_spawnattr_t *attributes, char *const argv[], char *const env[]) {
-  struct start call = {argv, false, pid, actions, attributes, true};
+  struct start call = {argv, false, pid, actions, attributes, true, NULL};
   return start(&call, file, env);
 }
 
 REPLACES int posix_spawnp(pid_t *pid, const char *file, const posix_spawn_file_actions_t *actions,
                           const posix_spawnattr_t *attributes, char *const argv[], char *const env[]) {
-  struct start call = {argv, true, pid, actions, attributes, true};
+  struct start call = {argv, true, pid, actions, attributes, true, NULL};
   return start(&call, file, env);
 }
 

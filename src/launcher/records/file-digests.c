@@ -29,6 +29,10 @@ struct entry {
 /* Room for 65,536 files in 5 MB. */
 enum { BUCKETS = 16384, WAYS = 4 };
 
+static double bytes_left = RECORD_HASHED_MAX_BYTES;
+
+void allow_hashing(double bytes) { bytes_left = bytes; }
+
 static double in_ms(struct timespec time) { return (double)time.tv_sec * 1e3 + (double)time.tv_nsec / 1e6; }
 
 struct stamp stamp_of(const struct stat *file) {
@@ -53,10 +57,9 @@ static uint64_t crc_of(const struct entry *entry) {
 /* Fills in the digest, unless the file no longer has the entry's stamp. Sets the checksum only if the entry may be kept. */
 static bool read_digest(int folder, const char *name, struct entry *entry) {
   static unsigned char chunk[65536];
-  static double read_bytes;
-  read_bytes += entry->stamp.size;
+  bytes_left -= entry->stamp.size;
   double began_ms = wall_time_ms();
-  int fd = read_bytes > RECORD_HASHED_MAX_BYTES ? -1 : openat(folder, name, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+  int fd = bytes_left < 0 ? -1 : openat(folder, name, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
   if (fd < 0) return false;
   struct sha256 hash = begin_sha256();
   for (ssize_t count; (double)hash.length < entry->stamp.size && (count = read(fd, chunk, sizeof chunk)) > 0;)
@@ -71,7 +74,12 @@ static bool read_digest(int folder, const char *name, struct entry *entry) {
   return memcmp(&after, &entry->stamp, sizeof after) == 0;
 }
 
-bool has_digest(int folder, const char *name, const struct stamp *stamp, const unsigned char *digest) {
+bool compute_digest(int folder, const char *name, const struct stamp *stamp, unsigned char *digest) {
+  struct entry entry = {.stamp = *stamp};
+  return read_digest(folder, name, &entry) && memcpy(digest, entry.digest, DIGEST_BYTES);
+}
+
+bool find_digest(int folder, const char *name, const struct stamp *stamp, unsigned char *digest) {
   static int table = -1;
   struct rlimit limit; /* A write beyond `ulimit -f` would end the launcher. */
   if (table < 0 && getrlimit(RLIMIT_FSIZE, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY)
@@ -83,12 +91,17 @@ bool has_digest(int folder, const char *name, const struct stamp *stamp, const u
   size_t way = (size_t)getpid() % WAYS;
   for (size_t at = 0; at < WAYS; at++) {
     if (memcmp(&bucket[at].stamp, stamp, sizeof *stamp) == 0 && bucket[at].crc == crc_of(&bucket[at]))
-      return memcmp(bucket[at].digest, digest, DIGEST_BYTES) == 0;
+      return memcpy(digest, bucket[at].digest, DIGEST_BYTES);
     bool is_spent = bucket[at].crc == 0 || memcmp(&bucket[at].stamp, stamp, offsetof(struct stamp, size)) == 0;
     if (is_spent) way = at;
   }
   struct entry entry = {.stamp = *stamp};
   if (!read_digest(folder, name, &entry)) return false;
   bool is_kept = entry.crc == 0 || pwrite(table, &entry, sizeof entry, offset + (off_t)(way * sizeof entry)) > 0;
-  return is_kept && memcmp(entry.digest, digest, DIGEST_BYTES) == 0;
+  return is_kept && memcpy(digest, entry.digest, DIGEST_BYTES);
+}
+
+bool has_digest(int folder, const char *name, const struct stamp *stamp, const unsigned char *digest) {
+  unsigned char found[DIGEST_BYTES];
+  return find_digest(folder, name, stamp, found) && memcmp(found, digest, DIGEST_BYTES) == 0;
 }

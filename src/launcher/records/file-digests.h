@@ -18,7 +18,16 @@ struct stamp stamp_of(const struct stat *file);
 /* A round time may come from an image. Mirrors `isTimeOfKernel` in src/base/files/file-systems.ts. */
 bool has_time_of_kernel(const struct stat *file);
 
-/* Whether the regular file that has just shown `stamp` has this SHA-256. False also if reading it would take too long. */
+/* Sets how much this process may read from now on. */
+void allow_hashing(double bytes);
+
+/* Gets the SHA-256 of the regular file that has just shown `stamp`. False if it has changed, or would take too long to read. */
+bool find_digest(int folder, const char *name, const struct stamp *stamp, unsigned char *digest);
+
+/* The same without the table, for a file system whose stamps prove nothing. */
+bool compute_digest(int folder, const char *name, const struct stamp *stamp, unsigned char *digest);
+
+/* Whether `find_digest` finds this one. */
 bool has_digest(int folder, const char *name, const struct stamp *stamp, const unsigned char *digest);
 
 #endif

@@ -1,0 +1,56 @@
+// What the node and the command runner agree on. Every export appears in native/command-constants.h.
+
+/** Covers the keys, the records and the stored entries. It is part of a command's name, so no version reads another's. */
+export const COMMAND_FORMAT = 1
+
+/** A hit takes about 2 ms, and observing a command twice costs more than ten hits on it save. */
+export const COMMAND_CPU_MIN_MS = 10
+/** These keep the report of a run within one frame. libtool with its compiles looks at about 600 paths. */
+export const COMMAND_PATHS_MAX = 16_384
+export const COMMAND_PRINTED_MAX_BYTES = 256 * 1024
+/** The node reads a command's outputs into memory. */
+export const COMMAND_OUTPUTS_MAX_BYTES = 256 * 1024 * 1024
+/** Hashing this much takes a few seconds. Each version of a file is hashed once. */
+export const COMMAND_HASHED_MAX_BYTES = 1024 * 1024 * 1024
+/** How many records a lookup follows. Usually the second one has the result. */
+export const COMMAND_RECORDS_MAX = 6
+/** Reports show no more of a command line. */
+export const COMMAND_SHOWN_MAX_BYTES = 400
+
+/** Begins the line of a command among the reports of launchers. */
+export const COMMAND_REPORT = 'command\t'
+
+export const RECORD_KINDS = { list: 1, result: 2, unobserved: 3 } as const
+export const EFFECT_KINDS = { remove: 1, directory: 2, file: 3, append: 4, symlink: 5, mode: 6, print: 7 } as const
+
+/**
+ * The variables that describe the terminal, the login, the CI job and hybridgrid itself. A final `*` matches any ending. One of
+ * them counts only for a command that names it, in its arguments or in any file that it reads.
+ */
+export const SESSION_VARIABLES: readonly string[] = [
+  'TERM TERM_* COLORTERM LS_COLORS MAKE_TERM* TMUX* STY WINDOWID VTE_* KITTY_* KONSOLE_* GNOME_TERMINAL_* ALACRITTY_*',
+  'WEZTERM_* WT_* VSCODE_*',
+  'USER LOGNAME SSH_AUTH_SOCK SSH_AGENT_PID SSH_CONNECTION SSH_TTY XDG_SESSION_* XDG_SEAT XDG_VTNR DBUS_* DISPLAY',
+  'WAYLAND_DISPLAY XAUTHORITY GPG_TTY SESSION_MANAGER INVOCATION_ID JOURNAL_STREAM SYSTEMD_EXEC_PID WSL_INTEROP',
+  'CI_* GITHUB_* RUNNER_* ACTIONS_* GITLAB_* BUILDKITE_* CIRCLE_* BUILD_NUMBER BUILD_URL BUILD_TAG JOB_* AWS_* HG_*',
+].flatMap((line) => line.split(' '))
+
+/** Like those, but shells and compilers contain these names anyway. So they count only if an argument or a text names them. */
+export const SHELL_VARIABLES: readonly string[] =
+  'OLDPWD SHLVL HOSTNAME SSH_CLIENT MAIL COLUMNS LINES BUILD_ID MAKEFLAGS MFLAGS'.split(' ')
+
+/** These options of hgbuild change what the compiles within a command give, so they always count. */
+export const COUNTED_OPTIONS: readonly string[] = ['HG_COMPATIBLE', 'HG_DEBUG_INFO']
+
+/**
+ * The kernel's files that a command may open, as shell patterns. Runtime libraries read them to size their heaps and thread
+ * pools, and to find out what the system supports. Random bytes that reach an output make two runs differ.
+ */
+export const HARMLESS_KERNEL_FILES: readonly string[] = [
+  '/dev/null /dev/zero /dev/urandom /dev/random /dev/tty /proc/self/fd /proc/self/fd/* /proc/self/maps /proc/self/auxv',
+  '/proc/self/cgroup /proc/self/mountinfo /proc/self/mounts /proc/self/cmdline /proc/meminfo /proc/filesystems /proc/sys/vm/*',
+  '/proc/sys/kernel/ngroups_max /proc/sys/crypto/* /sys/devices/system/* /sys/kernel/mm/* /sys/fs/cgroup/* /proc/cpuinfo',
+].flatMap((line) => line.split(' '))
+
+/** A goal of make or ninja that contains one of these runs tests or an installation. */
+export const UNCACHED_GOALS: readonly string[] = ['check', 'test', 'install']

@@ -1,0 +1,116 @@
+import { AgingMap } from '../../base/collections/aging-map.ts'
+import { messageOf } from '../../base/errors.ts'
+import type { Call } from '../../execution/calls/call.ts'
+import { headDigestOf } from '../../execution/privacy/file-parts.ts'
+import type { CommandComponents } from './components.ts'
+import { type BuildDirectories, callOfCommand, sharingOf } from './destinations.ts'
+import { identifyRun, type ObservedRun } from './identify-run.ts'
+import { innerFacts } from './inner-calls.ts'
+import { type AboutCommand, BUILD_TOOL, type Outcome, type ReportedRun } from './messages.ts'
+import { NamedVariables } from './named-variables.ts'
+import { unobservedName, writeUnobservedRecord } from './records.ts'
+import { type Refusal, readOutputs } from './run-outputs.ts'
+import { type IdentifiedRun, storeRun } from './store-run.ts'
+
+/** A command's script may change so that it can be cached after all. */
+const UNOBSERVED_MS = 7 * 24 * 3600 * 1000
+/** After these, the next run is always observed again. */
+const HARMLESS: ReadonlySet<string> = new Set(['first-run', 'second-run', 'failed', 'test-or-install', 'cache-off'])
+/** These may be due to what else was going on. */
+const PASSING: ReadonlySet<string> = new Set(['changed', 'inner-call'])
+/** A command that may be cacheable another time is observed until this many runs in a row were not. */
+const REFUSALS_MAX = 3
+const COMMANDS_MAX = 20_000
+
+/** Handles the commands that have run. */
+export class CommandRuns {
+  readonly #components: CommandComponents & { readonly directories: BuildDirectories }
+  readonly #variables = new NamedVariables()
+  /** By the command's name. */
+  readonly #refusals = new AgingMap<string, number>(COMMANDS_MAX)
+
+  constructor(components: CommandComponents & { readonly directories: BuildDirectories }) {
+    this.#components = components
+  }
+
+  /** Takes a successful run. Resolves when the build may go on: its files have been read, and have their privacy. */
+  async ended(outcome: Outcome): Promise<void> {
+    const { clock, jobs, cache, log } = this.#components
+    const endedMs = clock.wallTime()
+    const call = callOfCommand(this.#components, outcome)
+    const directories = this.#components.directories.of(outcome, call)
+    const states = new Map<string, string>()
+    for (let at = 0; at < outcome.inputs.length; at += 2)
+      states.set(outcome.inputs[at] ?? '', outcome.inputs[at + 1] ?? '')
+    const outputs = await readOutputs(outcome, directories)
+    const inner = innerFacts(outcome.learned)
+    const run =
+      'reason' in outputs
+        ? outputs
+        : await this.#identify({ outcome, call, directories, states, inner, outputs, endedMs })
+    const counted = jobs.expect(call.options.build)
+    const finish = async () => {
+      const { reason, cause = '' }: Refusal = 'reason' in run ? run : await storeRun(this.#components, run)
+      this.noteRun(outcome, call, { reason, cause, cpuMs: outcome.cpuMs })
+    }
+    const failed = (error: unknown) => log.warn('a command could not be stored', { why: messageOf(error) })
+    cache.expectStore(finish().catch(failed).finally(counted))
+  }
+
+  async #identify(run: ObservedRun): Promise<IdentifiedRun | Refusal> {
+    const { outcome, call, inner, outputs } = run
+    const identity = await identifyRun(this.#variables, run)
+    if ('reason' in identity) return identity
+    const written = Array.from(outputs.contents, ([name, bytes]) => ({
+      name,
+      bytes: bytes.length,
+      digest: () => headDigestOf(bytes),
+    }))
+    const sharing = sharingOf(this.#components, call, identity.inputs, written)
+    const isMadePrivate = inner.isPrivate && sharing !== undefined
+    const asPrivate = isMadePrivate ? callOfCommand(this.#components, { ...outcome, isPrivate: true }) : undefined
+    if (asPrivate !== undefined) sharingOf(this.#components, asPrivate, identity.inputs, written)
+    return { ...run, ...identity, isMadePrivate, sharing: identity.staysHere || inner.isPrivate ? undefined : sharing }
+  }
+
+  /** Counts a command that has run, and stops observing it if that is in vain. */
+  noteRun(about: AboutCommand, call: Call, run: ReportedRun): void {
+    const { jobs, privacy, records } = this.#components
+    const { reason, cause, cpuMs, isEarlier } = run
+    if (reason !== BUILD_TOOL) {
+      const isPrivate = privacy.ofJob({ call }) !== undefined
+      jobs.commands.add({
+        build: call.options.build,
+        command: about.command,
+        cwd: about.cwd,
+        cpuMs,
+        reason,
+        cause: cause || undefined,
+        isPrivate,
+      })
+    }
+    if (isEarlier) records.use('records', unobservedName(about.name))
+    else if (HARMLESS.has(reason)) this.#observeAgain(about, call, run)
+    else this.#refuse(about, run)
+  }
+
+  #observeAgain({ name }: AboutCommand, { options }: Call, run: ReportedRun): void {
+    this.#refusals.delete(name)
+    if (options.recache && this.#components.records.read(unobservedName(name)) !== undefined)
+      this.#leaveUntouched(name, 0, run)
+  }
+
+  #refuse({ name, lists }: AboutCommand, run: ReportedRun): void {
+    // With a list of inputs, it has been cacheable before. A generator may just have had nothing to do.
+    const mayPass = run.reason !== 'differs' && (lists.length > 0 || PASSING.has(run.reason))
+    const refusals = (this.#refusals.get(name) ?? 0) + 1
+    if (mayPass && refusals < REFUSALS_MAX) this.#refusals.set(name, refusals)
+    else this.#leaveUntouched(name, UNOBSERVED_MS, run)
+  }
+
+  #leaveUntouched(name: AboutCommand['name'], forMs: number, run: ReportedRun): void {
+    const { clock, cache } = this.#components
+    const period = { fromMs: 0, untilMs: clock.wallTime() + forMs }
+    cache.expectStore(writeUnobservedRecord(this.#components, name, period, run))
+  }
+}

@@ -1,0 +1,18 @@
+import type { Cache } from '../../cache/cache.ts'
+import type { CompileCache } from '../../cache/compile-cache.ts'
+import type { ResultRules } from '../../cache/result-rules.ts'
+import type { JobLog } from '../../execution/calls/job-log.ts'
+import type { VerifiedBuilds } from '../../execution/verification/verified-builds.ts'
+import type { LocalAnswerComponents } from '../../repeats/local-answer.ts'
+import type { CommandRecordsComponents } from './records.ts'
+
+/** What a node offers to the cache of commands. */
+export type CommandComponents = LocalAnswerComponents &
+  CommandRecordsComponents & {
+    readonly cache: Pick<CompileCache, 'look' | 'has' | 'store' | 'replace' | 'overrule' | 'expectStore' | 'distrusted'>
+    readonly localStore: Pick<Cache, 'results'> & { readonly rules: Pick<ResultRules, 'ruledAt'> }
+    readonly records: Pick<Cache['records'], 'use' | 'useResult'>
+    readonly jobs: Pick<JobLog, 'commands' | 'expect'>
+    readonly verified: Pick<VerifiedBuilds, 'add'>
+    readonly settings: { readonly meshKey?: unknown }
+  }

@@ -1,0 +1,43 @@
+import type { ServedCall } from '../../agent/call-recorder.ts'
+import { parseJson } from '../../base/data/json.ts'
+import type { LauncherConnection } from '../../execution/calls/launcher-connection.ts'
+import type { RepeatedBatch } from '../../execution/privacy/privacy.ts'
+import { COMMAND_REPORT } from './command-constants.ts'
+import { noteHit } from './command-hits.ts'
+import { CommandRuns } from './command-runs.ts'
+import type { CommandComponents } from './components.ts'
+import { BuildDirectories, callOfCommand } from './destinations.ts'
+import { InnerCompiles } from './inner-calls.ts'
+import { lookUpCommand } from './lookup.ts'
+import { isLookup, isOutcome, isReport } from './messages.ts'
+
+/** The node's half of `--cache-commands`. It has no compiler and no worker. Spec: docs/development/commands.md */
+export interface CommandCache {
+  /** Handlers for the queries of the command runner, by name. */
+  readonly answers: readonly (readonly [string, (args: unknown) => unknown])[]
+  /** Call this for every launcher, as soon as it is being served. */
+  noteCall(launcher: LauncherConnection, served: Promise<ServedCall | undefined>): void
+  /** Returns whether a line among the launchers' reports was that of a command. */
+  readReport(line: string, batch: RepeatedBatch): boolean
+}
+
+export function commandCache(given: CommandComponents): CommandCache {
+  const components = { ...given, directories: new BuildDirectories() }
+  const runs = new CommandRuns(components)
+  const inner = new InnerCompiles(components)
+  return {
+    answers: [
+      ['command-lookup', (query) => isLookup(query) && lookUpCommand(components, query)],
+      ['command-inner-call', (question) => inner.describe(question)],
+      ['command-ended', (outcome) => isOutcome(outcome) && runs.ended(outcome)],
+    ],
+    noteCall: (launcher, served) => inner.note(launcher, served),
+    readReport(line, batch) {
+      if (!line.startsWith(COMMAND_REPORT)) return false
+      const report = parseJson(line.slice(COMMAND_REPORT.length))
+      if (isReport(report) && report.hit) noteHit(components, report, report.hit, batch)
+      else if (isReport(report) && report.ran) runs.noteRun(report, callOfCommand(components, report), report.ran)
+      return true
+    },
+  }
+}

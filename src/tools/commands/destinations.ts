@@ -1,0 +1,94 @@
+import { HEADER } from '../../action/tree-files.ts'
+import { AgingMap } from '../../base/collections/aging-map.ts'
+import { getOrInsert } from '../../base/collections/memoize.ts'
+import { DESTINATION_VARIABLES } from '../../base/launcher/build-variables.ts'
+import { isBelow } from '../../base/paths/is-below.ts'
+import { momentOf } from '../../cache/cacheable.ts'
+import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
+import { type Call, callOf } from '../../execution/calls/call.ts'
+import type { RecordedInputs } from '../../execution/privacy/call-inputs.ts'
+import { projectRoot, systemMarkerFiles } from '../../execution/privacy/marker.ts'
+import { type Privacy, RepeatedBatch } from '../../execution/privacy/privacy.ts'
+import { LAUNCHER_PROTOCOL_VERSION } from '../../protocols/launcher-messages.ts'
+import type { CommandComponents } from './components.ts'
+import { foldersOf, pathsAmong } from './inputs.ts'
+import type { AboutCommand, CommandQuery } from './messages.ts'
+
+/** A command in the form in which privacy knows calls. `isPrivate` makes it private whatever its inputs are. */
+export function callOfCommand(
+  { clock }: Pick<CommandComponents, 'clock'>,
+  { cwd, env, isPrivate }: Pick<AboutCommand, 'cwd' | 'env'> & { readonly isPrivate?: boolean },
+): Call {
+  const hello = {
+    type: 'hello',
+    version: LAUNCHER_PROTOCOL_VERSION,
+    stderrIsTerminal: false,
+    announcesPlace: false,
+    umask: 0,
+    fileView: '',
+    cwd,
+    tool: '',
+    compiler: '',
+    args: [],
+    env: isPrivate ? [...env, `${DESTINATION_VARIABLES.remote}=off`] : env,
+  } as const
+  return callOf(hello, momentOf(clock))
+}
+
+/** What a command's outputs inherit their privacy from. */
+export function originsOf(inputs: readonly string[]): RecordedInputs {
+  return { folders: foldersOf(inputs), files: pathsAmong(inputs, 'f').filter((path) => !HEADER.test(path)) }
+}
+
+export type CommandOutputs = Parameters<Privacy['noteRepeated']>[2]
+
+/** The caches that may learn of a command with these inputs; undefined if it is private. Its outputs inherit that. */
+export function sharingOf(
+  { privacy, settings }: Pick<CommandComponents, 'privacy' | 'settings'>,
+  call: Call,
+  inputs: readonly string[],
+  outputs: CommandOutputs = [],
+): Sharing | undefined {
+  const origins = { ...originsOf(inputs), headers: () => pathsAmong(inputs, 'f') }
+  const allowed = privacy.noteRepeated(call, origins, outputs, new RepeatedBatch())
+  if (typeof allowed === 'string') return undefined
+  return { ...NOT_SHARED, replicas: allowed.replicas && Boolean(settings.meshKey), storage: allowed.storage }
+}
+
+const SYSTEM_DIRECTORIES = '/usr /bin /sbin /lib /lib32 /lib64 /etc /opt /nix/store /gnu/store'.split(' ')
+const ROOTS_MAX = 1_024
+
+/** Knows the directories in which a build works. */
+export class BuildDirectories {
+  /** By build and directory. */
+  readonly #roots = new AgingMap<string, string>(ROOTS_MAX)
+
+  /** The working directories of a command and of its build tools, and the projects around them. */
+  of({ cwd, directories }: CommandQuery, { env, options }: Call): readonly string[] {
+    const working = [...new Set([cwd, ...directories])]
+    const rootOf = (directory: string) =>
+      getOrInsert(this.#roots, `${options.build} ${directory}`, () => projectRoot(systemMarkerFiles, directory))
+    // Some people keep their home directory in a repository.
+    const roots = working.map(rootOf).filter((root) => !isBelow(env.get('HOME') ?? '/', root))
+    return [...working, ...roots].filter((directory) => directory !== '/')
+  }
+}
+
+export function isInAny(path: string, directories: readonly string[]): boolean {
+  return directories.some((directory) => isBelow(path, directory))
+}
+
+/** Whether a run has read anything but the build's own files and those that every user of the system can read. */
+export function readsOwnFiles(
+  states: ReadonlyMap<string, string>,
+  directories: readonly string[],
+  home: string | undefined,
+): boolean {
+  const ofBuild = directories.filter((directory) => home === undefined || !isBelow(home, directory))
+  return [...states].some(([input, state]) => {
+    const [, mode] = (input.startsWith('f') && /^(10\d{4}) /.exec(state)) || []
+    if ((mode === undefined && !input.startsWith('n')) || isInAny(input.slice(1), ofBuild)) return false
+    const isPublic = mode === undefined || (Number.parseInt(mode, 8) & 0o004) !== 0
+    return !isPublic || !isInAny(input.slice(1), SYSTEM_DIRECTORIES)
+  })
+}

@@ -1,0 +1,57 @@
+import type { Sha256Hex } from '../../base/data/digest.ts'
+import type { Call } from '../../execution/calls/call.ts'
+import { SHELL_VARIABLES } from './command-constants.ts'
+import { readsOwnFiles } from './destinations.ts'
+import type { ListEntry } from './entries.ts'
+import type { InnerFacts } from './inner-calls.ts'
+import { FACTS, keyOf, MAY_HOLD_DATE, OF_THIS_MACHINE } from './inputs.ts'
+import type { Outcome } from './messages.ts'
+import { isSessionVariable, NATIVE_PROCESSOR, type NamedVariables, namedInText } from './named-variables.ts'
+import { hasUsedCalendar } from './periods.ts'
+import { holdsSecret, holdsYear, namesMachine, type Refusal, type RunOutputs } from './run-outputs.ts'
+
+/** A run that the tracer has seen to its end, and whose outputs have been read. */
+export interface ObservedRun {
+  readonly outcome: Outcome
+  readonly call: Call
+  readonly directories: readonly string[]
+  /** The states of its inputs that have paths. */
+  readonly states: ReadonlyMap<string, string>
+  readonly inner: InnerFacts
+  readonly outputs: RunOutputs
+  readonly endedMs: number
+}
+
+/** Compilers read these to colour and wrap their messages. */
+const FOR_MESSAGES = ['t', 'w', 'vTERM', 'vCOLORTERM', 'vCOLUMNS']
+
+/** Finds all inputs of a run, and the key that covers them. */
+export async function identifyRun(
+  variables: NamedVariables,
+  { outcome, call: { env }, directories, states: ofPaths, inner, outputs, endedMs }: ObservedRun,
+): Promise<(ListEntry & { readonly key: Sha256Hex }) | Refusal> {
+  const named = new Set(namedInText(outcome.argv.join(' ')))
+  for (const path of outcome.read) {
+    const names = await variables.inFile(path, ofPaths.get(`f${path}`) ?? path)
+    if (names === undefined) return { reason: 'changed', cause: path }
+    for (const name of names) named.add(name)
+  }
+  const counted = [...named].filter((name) => isSessionVariable(name) || SHELL_VARIABLES.includes(name))
+  const others = new Set([...inner.inputs, ...counted.map((name) => `v${name}`)])
+  if (inner.keys.length > 0 && outcome.prints.length > 0) for (const input of FOR_MESSAGES) others.add(input)
+  if (hasUsedCalendar([...ofPaths.keys()], env) || holdsYear(outputs, endedMs)) others.add(MAY_HOLD_DATE)
+  if (named.has(NATIVE_PROCESSOR) || namesMachine(outputs, outcome)) others.add(OF_THIS_MACHINE)
+
+  const states = new Map(ofPaths)
+  for (const input of others) {
+    const [fact, value] = [FACTS.find((each) => each === input), env.get(input.slice(1))]
+    states.set(input, fact ? outcome.facts[fact] : value === undefined ? '' : `=${value}`)
+  }
+  const inputs = [...states.keys()].sort()
+  const staysHere =
+    inner.staysHere ||
+    others.has(OF_THIS_MACHINE) ||
+    readsOwnFiles(ofPaths, directories, env.get('HOME')) ||
+    holdsSecret(outputs, outcome, env, named)
+  return { inputs, staysHere, key: keyOf(outcome.name, inputs, states) }
+}

@@ -1,0 +1,102 @@
+import type { Sha256Hex } from '../../base/data/digest.ts'
+import type { Shape } from '../../base/data/shape.ts'
+import { isBelow } from '../../base/paths/is-below.ts'
+import type { CompileResult } from '../../cache/compile-result.ts'
+import type { ActionKey } from '../../cache/digest.ts'
+import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
+import type { CommandComponents } from './components.ts'
+import { type BuildDirectories, callOfCommand, isInAny, originsOf, sharingOf } from './destinations.ts'
+import { entryIn, isList, isResultEntry, listAt, OUTPUT_NAMES, type ResultEntry, resultAt, runAt } from './entries.ts'
+import { MAY_HOLD_DATE } from './inputs.ts'
+import type { CommandQuery } from './messages.ts'
+import { ALWAYS, offsetsOf, type Period, periodsAt } from './periods.ts'
+import { readListRecord, statesOf, writeListRecord, writeResultRecord } from './records.ts'
+
+/** Lookups have deadlines of their own. */
+const NEVER_ABORTED = new AbortController().signal
+
+export interface Found<Entry> {
+  readonly key: ActionKey
+  readonly entry: Entry
+  /** Its large outputs may be evicted at any time. The command runner then finds their files missing. */
+  readonly result: CompileResult
+}
+
+export async function findEntry<Entry>(
+  { cache }: CommandComponents,
+  key: ActionKey,
+  shape: Shape<Entry>,
+  sharing: Sharing,
+): Promise<Found<Entry> | undefined> {
+  const { result } = (await cache.look(key, OUTPUT_NAMES, 'mesh', NEVER_ABORTED, sharing)) ?? {}
+  const entry = result && entryIn(shape, result)
+  result?.stored?.release()
+  return result && entry && { key, entry, result }
+}
+
+/** The periods under which a command with these inputs may have a result now, the longest first. */
+export function periodsOf(inputs: readonly string[], { utcOffset }: CommandQuery, nowMs: number): readonly Period[] {
+  return inputs.includes(MAY_HOLD_DATE) ? periodsAt(nowMs, offsetsOf(inputs, utcOffset, nowMs)) : [ALWAYS]
+}
+
+/** Writes the record for the key that a lookup has reached, and returns whether there is one. */
+export async function lookUpCommand(
+  components: CommandComponents & { readonly directories: BuildDirectories },
+  query: CommandQuery,
+): Promise<boolean> {
+  const { cache, clock } = components
+  const { looked, lists } = query
+  const call = callOfCommand(components, query)
+  const list = lists.length === 0 ? { inputs: [], staysHere: false } : readListRecord(components, lists.at(-1))
+  if (list === undefined) return false
+  const periods = lists.length === 0 ? [] : periodsOf(list.inputs, query, clock.wallTime())
+  const local = periods.filter((period) => cache.has(resultAt(looked, period)))
+  const sharing = (list.staysHere ? undefined : sharingOf(components, call, list.inputs)) ?? NOT_SHARED
+  const states = statesOf(components, [listAt(looked)])
+  const findList = () => findEntry(components, listAt(looked), isList, sharing)
+  const nextList = local.length === 0 ? findList() : undefined
+  const candidates = local.length === 0 ? periods : local.slice(0, 1)
+  const results = await Promise.all(
+    candidates.map((period) => findEntry(components, resultAt(looked, period), isResultEntry, sharing)),
+  )
+  const directories = components.directories.of(query, call)
+  for (const [at, found] of results.entries()) {
+    const period = candidates[at]
+    if (found === undefined || period === undefined || !staysWithin(found.entry, directories)) continue
+    if (await recordResult(components, looked, { ...found, period, inputs: list.inputs })) return true
+  }
+  const next = await (nextList ?? findList())
+  return next !== undefined && writeListRecord(components, looked, states, next.entry)
+}
+
+/** A result from another machine could name any file. */
+function staysWithin({ effects }: ResultEntry, directories: readonly string[]): boolean {
+  const links = effects.flatMap(({ kind, path }) => (kind === 'symlink' ? path : []))
+  const isBehindLink = (path: string) => links.some((link) => link !== path && isBelow(path, link))
+  return effects.every(({ kind, path }) => isInAny(path, directories) && (kind === 'remove' || !isBehindLink(path)))
+}
+
+/** Lets the command runner use a result. False if that is incomplete, or a compile within it has been withdrawn. */
+export async function recordResult(
+  components: CommandComponents,
+  name: Sha256Hex,
+  found: Found<ResultEntry> & { readonly period: Period; readonly inputs: readonly string[] },
+): Promise<boolean> {
+  const { cache, localStore, clock } = components
+  const { key, entry, result, period, inputs } = found
+  const madeAt = localStore.results.find(key)?.createdAt ?? clock.wallTime()
+  const isWithdrawn =
+    entry.innerKeys.some((inner) => localStore.rules.ruledAt(inner as ActionKey) > madeAt) ||
+    entry.innerPeers.some((peer) => cache.distrusted().includes(peer))
+  if (isWithdrawn) cache.overrule(key, undefined, NOT_SHARED)
+  if (isWithdrawn) return false
+  const firstRun = runAt(name, inputs.includes(MAY_HOLD_DATE) ? entry.digest : '')
+  const summary = {
+    ...originsOf(inputs),
+    cpuMs: result.costMs ?? 0,
+    entries: [key, firstRun],
+    isPrivate: entry.isPrivate,
+  }
+  const states = statesOf(components, [key, ...entry.innerKeys])
+  return writeResultRecord(components, name, { entry, result, summary, period, states })
+}

@@ -1,0 +1,98 @@
+#include "command.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../../../launcher/text.h"
+#include "../../../launcher/user-path.h"
+
+struct command command;
+
+struct key in_hex(const unsigned char *digest) {
+  struct key key = {{0}};
+  for (int i = 0; i < 2 * DIGEST_BYTES; i++) key.hex[i] = "0123456789abcdef"[digest[i / 2] >> (i % 2 ? 0 : 4) & 15];
+  return key;
+}
+
+struct key end_key(struct sha256 *hash) {
+  unsigned char digest[DIGEST_BYTES];
+  end_sha256(hash, digest);
+  return in_hex(digest);
+}
+
+bool is_same_inode(const struct stat *one, const struct stat *other) {
+  return one->st_dev == other->st_dev && one->st_ino == other->st_ino;
+}
+
+void add_text(struct sha256 *hash, const char *text) { add_to_sha256(hash, text, strlen(text) + 1); }
+
+bool is_within(const char *path, const char *directory) {
+  size_t length = strlen(directory);
+  return strncmp(path, directory, length) == 0 && (path[length] == '\0' || path[length] == '/');
+}
+
+bool matches_any(const char *text, const char *const *patterns) {
+  while (*patterns != NULL && (**patterns != *text || fnmatch(*patterns, text, 0) != 0)) patterns++;
+  return *patterns != NULL;
+}
+
+static bool names_wrappers(const char *path) { return strstr(path, command.wrappers) != NULL; }
+static bool is_about_jobs(const char *word) { return strncmp(word, "-j", 2) == 0 || strncmp(word, "--jobserver-", 12) == 0; }
+
+/* A list without the items that pass a test. */
+static char *without(const char *list, const char *separator, bool (*is_dropped)(const char *)) {
+  char *rest = text("%s", list), *kept = memset(reallocate(NULL, strlen(list) + 2), 0, 1);
+  for (char *item; (item = strsep(&rest, separator)) != NULL;)
+    if (!is_dropped(item)) strcat(strcat(kept, item), separator);
+  return kept;
+}
+
+/* What counts of a variable, or NULL. The wrappers' paths and the jobserver differ between builds that are otherwise equal. */
+static const char *counted_value(const char *name, const char *value) {
+  static const char *const OF_SESSION[] = SESSION_VARIABLES, *const OF_SHELL[] = SHELL_VARIABLES, *const COUNTED[] = COUNTED_OPTIONS;
+  const char *path = strcmp(name, "PATH") == 0 ? without_wrappers(value) : NULL;
+  if (strcmp(name, "PATH") == 0 || strcmp(name, "LD_PRELOAD") == 0) return without(path == NULL ? value : path, ":", names_wrappers);
+  if (strcmp(name, "MAKEFLAGS") == 0 || strcmp(name, "MFLAGS") == 0) {
+    const char *flags = without(value, " ", is_about_jobs);
+    return flags + strspn(flags, " ");
+  }
+  if (matches_any(name, COUNTED)) return value;
+  bool is_ignored = strcmp(name, "_") == 0 || matches_any(name, OF_SESSION) || matches_any(name, OF_SHELL);
+  return is_ignored || (is_within(value, command.wrappers) && strchr(value, ' ') == NULL) ? NULL : value;
+}
+
+int by_text(const void *one, const void *other) { return strcmp(*(char *const *)one, *(char *const *)other); }
+
+static void add_environment(struct sha256 *hash) {
+  size_t count = 0;
+  while (environ[count] != NULL) count++;
+  char **sorted = memcpy(reallocate(NULL, count * sizeof *sorted), environ, count * sizeof *sorted);
+  qsort(sorted, count, sizeof *sorted, by_text);
+  for (size_t i = 0; i < count; i++) {
+    char *value = text("%s", sorted[i]), *name = strsep(&value, "=");
+    const char *counted = counted_value(name, value == NULL ? "" : value);
+    if (counted != NULL) add_text(hash, text("%s=%s", name, counted));
+  }
+}
+
+void name_command(void) {
+  struct sha256 hash = begin_sha256();
+  mode_t mask = umask(0);
+  umask(mask);
+  size_t count = 0;
+  while (command.argv[count] != NULL) count++;
+  add_text(&hash, text("hybridgrid command %d %o %u %u %zu", COMMAND_FORMAT, mask, geteuid(), getegid(), count));
+  add_text(&hash, command.cwd);
+  add_text(&hash, command.program);
+  for (size_t i = 0; i < count; i++) add_text(&hash, command.argv[i]);
+  add_environment(&hash);
+  command.looked = command.name = end_key(&hash);
+}
+
+bool is_on(const char *variable) {
+  const char *value = getenv(variable);
+  return value != NULL && *value != '\0' && !is_off(value);
+}

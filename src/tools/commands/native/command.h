@@ -1,0 +1,60 @@
+/* The command that this process stands for. Spec: docs/development/commands.md */
+#ifndef HG_COMMAND_H
+#define HG_COMMAND_H
+
+#include "../../../launcher/platform.h"
+
+#include <sys/stat.h>
+#include <sys/types.h>
+
+#include "../../../launcher/constants.h"
+#include "../../../launcher/records/sha256.h"
+#include "command-constants.h"
+
+/* A SHA-256 in hexadecimal. */
+struct key {
+  char hex[2 * DIGEST_BYTES + 1];
+};
+
+extern struct command {
+  const char *program;
+  char **argv;
+  /* Without symlinks. */
+  const char *cwd;
+  /* The directory of the compiler wrappers, and that of our own programs. */
+  const char *wrappers, *package;
+  /* The working directories of make and ninja, from the innermost outwards. Ends with NULL. */
+  char **build_directories;
+  /* Covers all that is known before it runs. */
+  struct key name;
+  /* Where its lookup has ended. That is its name unless a list of inputs is known. */
+  struct key looked;
+  /* The keys of the lists that have led there. Ends with NULL. */
+  char *lists[COMMAND_RECORDS_MAX + 1];
+  double began_ms;
+} command;
+
+struct key in_hex(const unsigned char *digest);
+struct key end_key(struct sha256 *hash);
+
+/* Adds a text with its final NUL. */
+void add_text(struct sha256 *hash, const char *text);
+
+/* Compares two pointers to texts, for `qsort`. */
+int by_text(const void *one, const void *other);
+
+bool is_same_inode(const struct stat *one, const struct stat *other);
+
+/* Whether `path` is `directory` or lies below it. */
+bool is_within(const char *path, const char *directory);
+
+/* Whether a text matches one of these shell patterns, which end with NULL. */
+bool matches_any(const char *text, const char *const *patterns);
+
+/* Whether a variable switches something on. */
+bool is_on(const char *variable);
+
+/* Sets `command.name`. */
+void name_command(void);
+
+#endif

@@ -1,0 +1,110 @@
+#include "lookup.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../../../launcher/crc32.h"
+#include "../../../launcher/monotonic.h"
+#include "../../../launcher/records/node-state.h"
+#include "../../../launcher/text.h"
+#include "replay.h"
+#include "reports.h"
+#include "states.h"
+
+struct record {
+  /* 0 if there is none that holds. */
+  enum record_kind kind;
+  struct fields rest;
+};
+
+static bool holds(struct fields *record) {
+  double from_ms, until_ms, now = wall_time_ms();
+  take_into(record, &from_ms, sizeof from_ms);
+  take_into(record, &until_ms, sizeof until_ms);
+  for (struct fields states = take_fields(record); states.at < states.end;) {
+    uint32_t slot = take_u32(&states), value = take_u32(&states);
+    if (states.bad || !slot_holds(slot, value)) return false;
+  }
+  return !record->bad && from_ms <= now && now < until_ms;
+}
+
+static struct record read_record(const struct key *key) {
+  struct stat file;
+  int fd = open(in_state_directory(text(RECORDS_FOLDER "/%.2s/%s", key->hex, key->hex + 2)), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+  if (fd < 0) return (struct record){0};
+  size_t size = fstat(fd, &file) == 0 && file.st_size <= RECORD_MAX_BYTES ? (size_t)file.st_size : 0;
+  unsigned char *bytes = reallocate(NULL, size);
+  struct fields fields = {bytes, bytes + size, read(fd, bytes, size) != (ssize_t)size};
+  close(fd);
+  uint32_t crc = take_u32(&fields), of_name = crc32_of(0, (const unsigned char *)key->hex, strlen(key->hex));
+  if (fields.bad || crc != crc32_of(of_name, fields.at, (size_t)(fields.end - fields.at)) || !holds(&fields)) return (struct record){0};
+  enum record_kind kind = take_u8(&fields);
+  return (struct record){kind, fields};
+}
+
+/* False if the state of an input cannot be found. */
+static bool follow_list(struct fields inputs) {
+  struct sha256 hash = begin_sha256();
+  add_text(&hash, command.name.hex);
+  while (inputs.at < inputs.end) {
+    const char *input = take_text(&inputs), *state = inputs.bad ? NULL : state_of(input);
+    if (state == NULL) return false;
+    add_text(&hash, input);
+    add_text(&hash, state);
+  }
+  command.looked = end_key(&hash);
+  return true;
+}
+
+static bool are_absent(struct fields paths) {
+  while (paths.at < paths.end)
+    if (look_at(take_text(&paths)).error != ENOENT || paths.bad) return false;
+  return true;
+}
+
+static struct key derived_key(const struct key *key, const char *purpose) {
+  struct sha256 hash = begin_sha256();
+  add_text(&hash, key->hex);
+  add_text(&hash, purpose);
+  return end_key(&hash);
+}
+
+/* Has the node write the record for `command.looked`, if the cache has anything for that. False if the node is lost. */
+static bool fetch_record(struct record *record) {
+  struct bytes json = begin_query();
+  const char *answer = ask("command-lookup", &json);
+  *record = answer != NULL && strcmp(answer, "true") == 0 ? read_record(&command.looked) : (struct record){0};
+  return answer != NULL;
+}
+
+bool look_up(void) {
+  const char *mode = getenv("HG_CACHE");
+  bool must_run = is_on("HG_VERIFY") || is_off(mode) || (mode != NULL && strcmp(mode, "replace") == 0);
+  struct key unobserved = derived_key(&command.name, "unobserved");
+  char **list = command.lists;
+  struct record record = read_record(&unobserved);
+  if (record.kind == RECORD_UNOBSERVED && !must_run) {
+    report_from_record(take_text(&record.rest));
+    return false;
+  }
+  for (int step = 0; step < COMMAND_RECORDS_MAX; step++) {
+    record = read_record(&command.looked);
+    if (record.kind == 0 && !fetch_record(&record)) return false;
+    if (record.kind == RECORD_LIST) {
+      *list++ = text("%s", command.looked.hex);
+      if (!follow_list(take_fields(&record.rest))) break;
+    } else if (record.kind != RECORD_RESULT) {
+      break;
+    } else if (are_absent(take_fields(&record.rest))) {
+      if (!must_run) replay(record.rest);
+      break;
+    } else {
+      /* The command would find one of its temporary files in the way, and may then do something else. */
+      command.looked = derived_key(&command.looked, "in the way");
+    }
+  }
+  return true;
+}

@@ -1,0 +1,10 @@
+/* Follows a command's records to its result. Spec: src/tools/commands/records.ts */
+#ifndef HG_LOOKUP_H
+#define HG_LOOKUP_H
+
+#include "command.h"
+
+/* Exits after a hit. Otherwise it sets `command.looked`, and returns whether the command is worth observing. */
+bool look_up(void);
+
+#endif

@@ -1,0 +1,15 @@
+/* Why make or ninja has started the command. */
+#ifndef HG_ORIGIN_H
+#define HG_ORIGIN_H
+
+enum origin {
+  RULE,
+  TEST_OR_INSTALL,
+  /* make's `$(shell …)`, or a shell that only starts a compiler. */
+  NO_RULE
+};
+
+/* Also sets `command.build_directories`. */
+enum origin find_origin(void);
+
+#endif

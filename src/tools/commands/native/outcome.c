@@ -1,0 +1,166 @@
+#include "outcome.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#include "../../../launcher/monotonic.h"
+#include "../../../launcher/records/file-digests.h"
+#include "../../../launcher/text.h"
+#include "path-calls.h"
+#include "reports.h"
+#include "streams.h"
+#include "trace.h"
+
+static const char FACTS[] = "twschd";
+static bool is_noted[sizeof FACTS];
+static struct bytes facts, learned;
+
+void save_facts(void) {
+  for (const char *kind = FACTS; *kind != '\0'; kind++) {
+    const char name[] = {*kind, '\0'}, *state = state_of(name);
+    put_member(&facts, name, state == NULL ? "" : state);
+  }
+}
+
+void note_fact(char kind) {
+  bool *noted = &is_noted[strchr(FACTS, kind) - FACTS];
+  if (!*noted) note_learned((char[]){kind, '\0'});
+  *noted = true;
+}
+
+void note_learned(const char *item) { put_quoted(&learned, item); }
+
+/* The lists of a report, each without its brackets. */
+struct lists {
+  struct bytes inputs, read, temporary, effects;
+};
+
+static bool has_same_stamp(const struct stat *one, const struct stat *other) {
+  struct stamp stamps[] = {stamp_of(one), stamp_of(other)};
+  return memcmp(&stamps[0], &stamps[1], sizeof *stamps) == 0;
+}
+
+/* What is at an entry's path now. The path of one whose directory was replaced by a symlink leads elsewhere. */
+static struct sighting final_sighting(const struct entry *entry) {
+  for (const struct entry *above = entry->parent; above != NULL; above = above->parent)
+    if (above->is_modified && !has_type(&above->now, S_IFDIR)) return (struct sighting){.error = ENOENT, .link = ""};
+  return look_at(entry->path);
+}
+
+static void check_unchanged_by_others(const struct entry *entry, const struct sighting *after) {
+  const struct sighting *expected = &entry->now;
+  bool is_same = after->error == expected->error && is_same_inode(&after->stat, &expected->stat) && strcmp(after->link, expected->link) == 0;
+  if (!entry->is_modified && has_type(after, S_IFREG)) is_same = is_same && has_same_stamp(&after->stat, &expected->stat);
+  if (entry->appended_size >= 0) is_same = is_same && after->stat.st_size == entry->appended_size;
+  if (entry->listing != NULL && has_type(after, S_IFDIR)) is_same = is_same && strcmp(entry->listing, original_listing(entry)) == 0;
+  if (!is_same) give_up("changed", entry->path);
+}
+
+static void add_input(struct lists *lists, char kind, const struct entry *entry, const char *state) {
+  put_quoted(&lists->inputs, text("%c%s", kind, entry->path));
+  put_quoted(&lists->inputs, state);
+}
+
+static void add_inputs(struct lists *lists, struct entry *entry, const struct sighting *after) {
+  if (is_below_new_directory(entry)) return;
+  bool was_absent = entry->is_compiler_output || entry->before.error == ENOENT;
+  /* Its name may be a new one in each run. */
+  if (entry->is_target && was_absent && after->error == ENOENT) {
+    put_quoted(&lists->temporary, entry->path);
+    return;
+  }
+  bool is_examined = entry->is_examined && entry->before.error == 0 && !S_ISLNK(entry->before.stat.st_mode);
+  if (is_examined) save_state(entry);
+  if (entry->is_compiler_output) add_input(lists, 'r', entry, "yes");
+  else if (is_examined) add_input(lists, 'f', entry, entry->state);
+  else add_input(lists, 'p', entry, state_of_path('p', entry->path, &entry->before));
+  if (entry->listing != NULL) add_input(lists, 'n', entry, entry->listing);
+  if (entry->is_read && !entry->is_modified && has_type(after, S_IFREG)) put_quoted(&lists->read, entry->path);
+}
+
+static void add_effect(struct lists *lists, const char *kind, const struct entry *entry, const struct sighting *after) {
+  struct bytes *json = &lists->effects;
+  off_t offset = strcmp(kind, "append") == 0 ? entry->before.stat.st_size : 0;
+  put_u8(json, '{');
+  put_member(json, "kind", kind);
+  put_member(json, "path", entry->path);
+  put_member(json, "target", after->link);
+  put_plain(json, text("\"mode\":%u,\"offset\":%lld,\"size\":%lld,\"writtenMs\":%.3f},", after->stat.st_mode & 07777, (long long)offset,
+                       (long long)after->stat.st_size, stamp_of(&after->stat).mtime_ms));
+}
+
+static bool has_attributes(const char *path) {
+  char names[256];
+  ssize_t length = llistxattr(path, names, sizeof names);
+  if (length < 0) return errno == ERANGE;
+  for (ssize_t at = 0; at < length; at += (ssize_t)strlen(names + at) + 1)
+    if (strncmp(names + at, "user.", strlen("user.")) == 0 || strcmp(names + at, "security.capability") == 0) return true;
+  return false;
+}
+
+/* A hit gives an output the owner, the group and the time that any new file gets. */
+static void check_output(const struct entry *entry, const struct stat *file) {
+  double written_ms = stamp_of(file).mtime_ms, changed_ms = stamp_of(file).ctime_ms;
+  bool has_own_time = S_ISREG(file->st_mode) && (written_ms > changed_ms || changed_ms - written_ms > wall_time_ms() - command.began_ms + TIMESTAMP_GRANULE_MS);
+  bool has_usual_owner = file->st_uid == geteuid() && (file->st_gid == getegid() || file->st_gid == entry->parent->now.stat.st_gid);
+  bool is_plain = S_ISDIR(file->st_mode) || ((S_ISREG(file->st_mode) || S_ISLNK(file->st_mode)) && file->st_nlink == 1);
+  if (has_own_time || !has_usual_owner || !is_plain || has_attributes(entry->path)) give_up("special-output", entry->path);
+}
+
+/* Within one tick of the file system's clock, only the contents show a write. */
+static bool keeps_contents(const struct entry *entry, const struct sighting *after) {
+  const struct stat *before = &entry->before.stat;
+  if (entry->is_replaced || entry->before.error != 0 || !is_same_inode(before, &after->stat)) return false;
+  if (!S_ISREG(before->st_mode)) return true;
+  const char *state = state_of_path('f', entry->path, after);
+  bool has_same_time = stamp_of(before).mtime_ms == stamp_of(&after->stat).mtime_ms;
+  return has_same_time && state != NULL && strcmp(strchr(state, ' '), strchr(entry->state, ' ')) == 0;
+}
+
+static void add_effects(struct lists *lists, const struct entry *entry, const struct sighting *after) {
+  bool existed = entry->before.error == 0 && !entry->is_compiler_output;
+  bool was_directory = has_type(&entry->before, S_IFDIR), is_directory = has_type(after, S_IFDIR);
+  if (existed && (after->error != 0 || was_directory != is_directory)) add_effect(lists, "remove", entry, after);
+  if (after->error != 0) return;
+  bool is_kept = (was_directory && is_directory) || keeps_contents(entry, after);
+  bool has_same_owner = entry->before.stat.st_uid == after->stat.st_uid && entry->before.stat.st_gid == after->stat.st_gid;
+  if (is_kept && (!has_same_owner || (!is_directory && after->stat.st_nlink > 1))) give_up("special-output", entry->path);
+  if (!is_kept) check_output(entry, &after->stat);
+  if (is_directory && !is_kept) add_effect(lists, "directory", entry, after);
+  if (is_kept ? entry->before.stat.st_mode != after->stat.st_mode : is_directory) add_effect(lists, "mode", entry, after);
+  if (is_kept || is_directory) return;
+  bool is_appended = entry->appended_size >= 0 && !entry->is_rewritten;
+  add_effect(lists, has_type(after, S_IFLNK) ? "symlink" : is_appended ? "append" : "file", entry, after);
+}
+
+static void put_items(struct bytes *json, const char *name, const struct bytes *items, const char *brackets) {
+  put_plain(json, text("\"%s\":%c", name, brackets[0]));
+  if (items->length > 0) put(json, items->at, items->length);
+  put_end(json, brackets[1]);
+}
+
+void report_outcome(double cpu_ms) {
+  struct lists lists = {0};
+  for (struct entry *entry = latest_entry(); entry != NULL; entry = entry->next) {
+    if (entry->is_foreign) continue;
+    struct sighting after = final_sighting(entry);
+    check_unchanged_by_others(entry, &after);
+    add_inputs(&lists, entry, &after);
+    if (entry->is_modified) add_effects(&lists, entry, &after);
+  }
+  if (!shows_calendar_use()) note_fact('d');
+  struct bytes json = begin_query();
+  put_texts(&json, "argv", command.argv);
+  put_plain(&json, text("\"cpuMs\":%ld,\"beganMs\":%.0f,", (long)cpu_ms, command.began_ms));
+  put_items(&json, "inputs", &lists.inputs, "[]");
+  put_items(&json, "read", &lists.read, "[]");
+  put_items(&json, "temporary", &lists.temporary, "[]");
+  put_items(&json, "effects", &lists.effects, "[]");
+  put_items(&json, "learned", &learned, "[]");
+  put_items(&json, "facts", &facts, "{}");
+  put_prints(&json);
+  if (json.length >= LAUNCHER_FRAME_MAX_BYTES) give_up("too-large", "");
+  ask("command-ended", &json);
+}

@@ -1,0 +1,205 @@
+#include "path-calls.h"
+
+#include <elf.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#include "../../../launcher/compiler-name.h"
+#include "../../../launcher/program-file.h"
+#include "../../../launcher/text.h"
+#include "outcome.h"
+#include "streams.h"
+#include "trace.h"
+
+/* glibc's loader looks for this file in every program. */
+static const char OF_GLIBC[] = "/etc/ld.so.preload";
+static long programs_without_glibc;
+
+bool shows_calendar_use(void) { return programs_without_glibc <= 0; }
+
+/* The string may end just before an unmapped page, so it is read in two parts. */
+static void read_name(const struct thread *thread, uint64_t address, char name[PATH_MAX]) {
+  size_t first = PATH_MAX - address % PATH_MAX;
+  struct iovec remote[] = {{(void *)(uintptr_t)address, first}, {(void *)(uintptr_t)(address + first), PATH_MAX - first}};
+  for (size_t parts = 1; parts <= 2; parts++) {
+    ssize_t count = process_vm_readv(thread->id, &(struct iovec){name, PATH_MAX}, 1, remote, parts, 0);
+    if (count > 0 && memchr(name, '\0', (size_t)count) != NULL) return;
+  }
+  give_up("unobservable", "a program whose memory cannot be read");
+}
+
+/* False if the descriptor is not open, or is no file. */
+static bool resolve_at(const struct thread *thread, int fd, const char *name, enum last_link last, struct entry **entry) {
+  char link[64], path[2 * PATH_MAX + 1];
+  ssize_t length = 0;
+  if (*name != '/') {
+    snprintf(link, sizeof link, fd == AT_FDCWD ? "/proc/%d/cwd" : "/proc/%d/fd/%d", thread->id, fd);
+    if ((length = readlink(link, path, PATH_MAX)) <= 0 || *path != '/') return false;
+    if (*name != '\0') path[length++] = '/';
+  }
+  strcpy(path + length, name);
+  *entry = resolve(thread->id, path, last);
+  return true;
+}
+
+struct entry *resolve_in_cwd(const struct thread *thread, const char *name) {
+  struct entry *entry = NULL;
+  resolve_at(thread, AT_FDCWD, name, FOLLOW_LINK, &entry);
+  return entry;
+}
+
+static int open_flags(const struct thread *thread) {
+  return thread->rule->flags == 0 ? O_WRONLY | O_CREAT | O_TRUNC : (int)argument(thread, thread->rule->flags);
+}
+
+static bool opens_for_writing(int flags) {
+  return (flags & O_TMPFILE) != O_TMPFILE && (flags & O_PATH) == 0 && (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) != 0;
+}
+
+static enum last_link last_link_of(const struct thread *thread) {
+  const struct rule *rule = thread->rule;
+  int flags = rule->action == OPEN ? open_flags(thread) : (int)argument(thread, rule->flags);
+  if (rule->action == OPEN) return (flags & O_NOFOLLOW) || ((flags & O_CREAT) && (flags & O_EXCL)) ? KEEP_LINK : FOLLOW_LINK;
+  if (rule->action == LINK) return flags & AT_SYMLINK_FOLLOW ? FOLLOW_LINK : KEEP_LINK;
+  return flags & AT_SYMLINK_NOFOLLOW ? KEEP_LINK : rule->last;
+}
+
+static void note_read(struct entry *entry) {
+  note_examined(entry);
+  if (entry != NULL && !entry->is_modified) entry->is_read = true;
+}
+
+static void before_open(const struct thread *thread, struct entry *entry) {
+  int flags = open_flags(thread);
+  if (entry == NULL || entry->is_foreign) return;
+  bool is_special = entry->now.error == 0 && !S_ISREG(entry->now.stat.st_mode) && !S_ISDIR(entry->now.stat.st_mode);
+  if (is_special && !S_ISLNK(entry->now.stat.st_mode) && !entry->is_modified) give_up("outside-input", entry->path);
+  if (entry->now.error == 0 && is_stream(&entry->now.stat)) give_up("special-output", entry->path);
+  if (!opens_for_writing(flags)) note_read(entry);
+  else if ((flags & O_TRUNC) == 0) note_examined(entry);
+  if (opens_for_writing(flags)) note_target(entry);
+}
+
+static void check_kernel_file(const struct entry *entry) {
+  static const char *const HARMLESS_FILES[] = HARMLESS_KERNEL_FILES;
+  const char *path = entry->path;
+  char *rest;
+  if (is_within(path, "/proc") && is_traced_thread((pid_t)strtol(path + strlen("/proc/"), &rest, 10))) path = text("/proc/self%s", rest);
+  if (!matches_any(path, HARMLESS_FILES) && !(entry->now.error == 0 && is_stream(&entry->now.stat))) give_up("outside-input", path);
+}
+
+static void after_open(const struct thread *thread, struct entry *entry) {
+  int flags = open_flags(thread);
+  bool is_of_kernel = entry->is_foreign && !is_ours(entry->path);
+  if (is_of_kernel) check_kernel_file(entry);
+  if (is_of_kernel && strcmp(entry->path, "/proc/cpuinfo") == 0) note_fact('h');
+  if (!opens_for_writing(flags) || (is_of_kernel && !has_type(&entry->now, S_IFREG))) return;
+  if ((flags & O_APPEND) == 0 || (flags & O_TRUNC) != 0) entry->is_rewritten = true;
+  if ((flags & O_TRUNC) != 0) entry->is_replaced = true;
+  /* If another command appends to the file too, it ends up larger than this one's writes explain. */
+  off_t size = entry->now.error != 0 || (flags & O_TRUNC) != 0 ? 0 : entry->is_modified ? -1 : entry->now.stat.st_size;
+  note_modified(entry);
+  entry->appended_size = (flags & O_APPEND) == 0 ? -1 : size < 0 ? entry->now.stat.st_size : size;
+}
+
+static bool is_privileged(const struct entry *file) {
+  return (file->now.stat.st_mode & (S_ISUID | S_ISGID)) != 0 || getxattr(file->path, "security.capability", NULL, 0) > 0;
+}
+
+/* The kernel opens a script's interpreter by itself, and follows up to four of them. */
+static void before_execute(const struct thread *thread, const char *name, struct entry *entry) {
+  for (int depth = 0; depth <= 4 && entry != NULL; depth++) {
+    char line[SHEBANG_MAX_BYTES];
+    note_read(entry);
+    if (!has_type(&entry->now, S_IFREG)) return;
+    if (runs_commands(name)) give_up("build-tool", "");
+    if (is_privileged(entry)) give_up("unobservable", entry->path);
+    const char *interpreter = interpreter_of(line, entry->path);
+    entry = interpreter == NULL ? NULL : resolve_in_cwd(thread, interpreter);
+  }
+}
+
+/* So does it open a program's loader. */
+static void note_loader(const struct thread *thread, const char *program) {
+  Elf64_Ehdr header = {0};
+  Elf64_Phdr segment = {0};
+  char loader[PATH_MAX] = "";
+  int fd = open(program, O_RDONLY | O_CLOEXEC);
+  if (pread(fd, &header, sizeof header, 0) != sizeof header) give_up("unobservable", program);
+  for (size_t i = 0; i < header.e_phnum && segment.p_type != PT_INTERP; i++)
+    if (pread(fd, &segment, sizeof segment, (off_t)(header.e_phoff + i * sizeof segment)) != sizeof segment) break;
+  if (segment.p_type == PT_INTERP && pread(fd, loader, sizeof loader - 1, (off_t)segment.p_offset) > 0) note_read(resolve_in_cwd(thread, loader));
+  close(fd);
+}
+
+bool note_program(struct thread *thread) {
+  if (thread->has_untraced_children) give_up("inner-call", "");
+  struct entry *program = resolve(thread->id, "/proc/self/exe", FOLLOW_LINK);
+  if (program == NULL) give_up("changed", "");
+  if (is_ours(program->path)) return true;
+  programs_without_glibc++;
+  note_read(program);
+  note_loader(thread, program->path);
+  return false;
+}
+
+static void before_change(struct entry *entry) {
+  note_examined(entry);
+  note_target(entry);
+}
+
+void before_path_call(struct thread *thread) {
+  const struct rule *rule = thread->rule;
+  char name[PATH_MAX] = "";
+  if (argument(thread, rule->path) != 0) read_name(thread, argument(thread, rule->path), name);
+  int fd = rule->fd == 0 ? AT_FDCWD : (int)argument(thread, rule->fd);
+  /* A file was noted when it was opened. */
+  bool asks_about_open_file = *name == '\0' && (rule->action == FIND || rule->action == EXAMINE) && fd != AT_FDCWD;
+  thread->first = thread->second = NULL;
+  if (asks_about_open_file || !resolve_at(thread, fd, name, last_link_of(thread), &thread->first)) {
+    if (rule->action == LINK) give_up("special-output", "");
+    thread->rule = NULL;
+    return;
+  }
+  struct entry *entry = thread->first;
+  if (rule->action == EXAMINE && strcmp(name, OF_GLIBC) == 0) programs_without_glibc--;
+  if (rule->action == EXAMINE) note_examined(entry);
+  if (rule->action == OPEN) before_open(thread, entry);
+  if (rule->action == EXECUTE) before_execute(thread, name, entry);
+  /* Only an empty directory can be removed. */
+  if (rule->action == LIST || rule->action == REMOVE) note_listed(entry);
+  if (rule->action == CREATE || rule->action == REMOVE) note_target(entry);
+  if (rule->action == CHANGE || rule->action == TRUNCATE || rule->second_path != 0) before_change(entry);
+  if (rule->second_path == 0) return;
+  if (entry != NULL && has_type(&entry->now, S_IFDIR)) give_up("special-output", entry->path); /* Its contents would move unseen. */
+  read_name(thread, argument(thread, rule->second_path), name);
+  resolve_at(thread, rule->second_fd == 0 ? AT_FDCWD : (int)argument(thread, rule->second_fd), name, KEEP_LINK, &thread->second);
+  /* RENAME_EXCHANGE keeps the target's contents. */
+  if (rule->action == RENAME && rule->fd != 0 && (argument(thread, 5) & RENAME_EXCHANGE) != 0) note_examined(thread->second);
+  note_target(thread->second);
+}
+
+static void note_replaced(struct entry *entry) {
+  note_modified(entry);
+  entry->is_rewritten = entry->is_replaced = true;
+  entry->appended_size = -1;
+}
+
+void after_path_call(struct thread *thread) {
+  struct entry *entry = thread->first;
+  enum action action = thread->rule->action;
+  bool creates = action == CREATE || (action == OPEN && (open_flags(thread) & O_CREAT) != 0);
+  bool is_unnamed = thread->rule->path == 0 || argument(thread, thread->rule->path) == 0 || action == LINK;
+  /* A descriptor's file may have no name any longer. Any other file was created by somebody else since it was first seen. */
+  if (entry == NULL || (entry->now.error != 0 && !entry->is_foreign && !creates && !is_unnamed)) give_up("changed", entry == NULL ? "" : entry->path);
+  if (action == OPEN) after_open(thread, entry);
+  if (action == CREATE || action == REMOVE || action == RENAME) note_replaced(entry);
+  if (action == CHANGE || action == TRUNCATE || action == LINK) note_modified(entry);
+  if (action == TRUNCATE) entry->is_rewritten = true;
+  if (action == RENAME || action == LINK) note_replaced(thread->second);
+}

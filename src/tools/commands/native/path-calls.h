@@ -1,0 +1,21 @@
+/* The system calls that name a file. */
+#ifndef HG_PATH_CALLS_H
+#define HG_PATH_CALLS_H
+
+#include "calls.h"
+
+void before_path_call(struct thread *thread);
+
+/* Call this only if the call has succeeded. */
+void after_path_call(struct thread *thread);
+
+/* Notes the files of the program that a thread has just started. Returns whether that is a launcher. */
+bool note_program(struct thread *thread);
+
+/* Whether all programs have used glibc, which looks for a time zone's file when a calendar function is first called. */
+bool shows_calendar_use(void);
+
+/* The entry of a path that may be relative to a thread's working directory. */
+struct entry *resolve_in_cwd(const struct thread *thread, const char *name);
+
+#endif

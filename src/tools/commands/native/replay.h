@@ -1,0 +1,12 @@
+/* Repeats the effects of a command. Spec: src/tools/commands/records.ts */
+#ifndef HG_REPLAY_H
+#define HG_REPLAY_H
+
+#include "command.h"
+
+#include "../../../launcher/wire.h"
+
+/* Takes the summary and the effects of a result's record. Exits as the command did, unless they cannot be carried out. */
+void replay(struct fields record);
+
+#endif

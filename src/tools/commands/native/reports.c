@@ -1,0 +1,126 @@
+#include "reports.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "../../../launcher/agent-socket.h"
+#include "../../../launcher/received.h"
+#include "../../../launcher/records/node-state.h"
+#include "../../../launcher/text.h"
+#include "../../../launcher/utc-offset.h"
+
+void put_plain(struct bytes *json, const char *text) { put(json, text, strlen(text)); }
+
+void put_quoted(struct bytes *json, const char *quoted) {
+  put_u8(json, '"');
+  for (const unsigned char *at = (const unsigned char *)quoted; *at != '\0'; at++) {
+    if (*at < ' ') put_plain(json, text("\\u%04x", *at));
+    else if (*at == '"' || *at == '\\') put_u8(json, '\\');
+    if (*at >= ' ') put_u8(json, *at);
+  }
+  put_plain(json, "\",");
+}
+
+void put_member(struct bytes *json, const char *name, const char *value) {
+  put_plain(json, text("\"%s\":", name));
+  put_quoted(json, value);
+}
+
+void put_texts(struct bytes *json, const char *name, char *const *texts) {
+  put_plain(json, text("\"%s\":[", name));
+  while (*texts != NULL) put_quoted(json, *texts++);
+  put_end(json, ']');
+}
+
+void put_end(struct bytes *json, char bracket) {
+  if (json->at[json->length - 1] == ',') json->length--;
+  put(json, (char[]){bracket, ','}, 2);
+}
+
+/* The start of the command as its user would recognize it. */
+static const char *shown_command(void) {
+  char **argv = command.argv;
+  bool is_script = argv[1] != NULL && strcmp(argv[1], "-c") == 0 && argv[2] != NULL && argv[3] == NULL;
+  struct bytes line = {0};
+  for (argv += is_script ? 2 : 0; *argv != NULL && line.length < COMMAND_SHOWN_MAX_BYTES; argv++) put_plain(&line, text("%s ", *argv));
+  size_t length = line.length > COMMAND_SHOWN_MAX_BYTES ? COMMAND_SHOWN_MAX_BYTES : line.length - 1;
+  while (length > 0 && (line.at[length] & 0xc0) == 0x80) length--; /* Not within a character. */
+  return text("%.*s", (int)length, line.at);
+}
+
+static struct bytes begin_message(char *const *variables) {
+  struct bytes json = {0};
+  put_u8(&json, '{');
+  put_member(&json, "name", command.name.hex);
+  put_member(&json, "looked", command.looked.hex);
+  put_texts(&json, "lists", command.lists);
+  put_member(&json, "command", shown_command());
+  put_member(&json, "cwd", command.cwd);
+  put_texts(&json, "env", variables);
+  return json;
+}
+
+struct bytes begin_query(void) {
+  struct bytes json = begin_message(environ);
+  put_texts(&json, "directories", command.build_directories);
+  put_member(&json, "utcOffset", utc_offset_entry() == NULL ? "" : utc_offset_entry());
+  return json;
+}
+
+static const char *whole_text(struct bytes *json) {
+  put_end(json, '}');
+  json->at[json->length - 1] = '\0';
+  return (const char *)json->at;
+}
+
+const char *ask(const char *query, struct bytes *json) {
+  struct bytes frame = {0};
+  uint8_t type;
+  struct fields fields;
+  begin_frame(&frame, QUERY);
+  put_string(&frame, query);
+  put_string(&frame, whole_text(json));
+  end_frame(&frame);
+  bool is_answered = connect_to_agent() && send_frame(&frame) && await_frame(&type, &fields, LAUNCHER_SILENCE_MS) && type == ANSWER;
+  const char *answer = is_answered ? take_string(&fields) : NULL;
+  disconnect_agent();
+  discard_received();
+  return answer;
+}
+
+/* A report stays on disk for a while, so it has only the variables that say where its build's data may go. */
+static struct bytes begin_report(void) {
+  static const char *const NAMES[] = BUILD_VARIABLES;
+  char *variables[sizeof NAMES / sizeof *NAMES], **next = variables;
+  for (const char *const *name = NAMES; *name != NULL; name++)
+    if (getenv(*name) != NULL) *next++ = text("%s=%s", *name, getenv(*name));
+  *next = NULL;
+  return begin_message(variables);
+}
+
+/* One write keeps the line in one piece. The first newline ends a line that a full disk has cut short. */
+static bool send_report(struct bytes *json) {
+  const char *line = text("\n" COMMAND_REPORT "%s\n", whole_text(json));
+  struct stat file;
+  int fd = open(in_state_directory(REPORTS_NAME), O_WRONLY | O_APPEND | O_NONBLOCK | O_CLOEXEC);
+  bool is_sent = fstat(fd, &file) == 0 && file.st_size < REPORTS_MAX_BYTES && write(fd, line, strlen(line)) == (ssize_t)strlen(line);
+  close(fd);
+  return is_sent;
+}
+
+bool report_from_record(const char *summary) {
+  struct bytes json = begin_report();
+  put_plain(&json, summary);
+  return send_report(&json);
+}
+
+void report_run(const char *reason, const char *cause, double cpu_ms) {
+  struct bytes json = begin_report();
+  put_plain(&json, "\"ran\":{");
+  put_member(&json, "reason", reason);
+  put_member(&json, "cause", cause);
+  put_plain(&json, text("\"cpuMs\":%ld}", (long)cpu_ms));
+  send_report(&json);
+}

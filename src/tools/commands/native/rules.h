@@ -1,0 +1,37 @@
+/* What each system call means for a command. */
+#ifndef HG_RULES_H
+#define HG_RULES_H
+
+#include "paths.h"
+
+enum action {
+  HARMLESS = 1,
+  /* With a path. FIND learns only what kind of thing is there, and CHANGE keeps the contents. */
+  FIND, EXAMINE, OPEN, EXECUTE, CREATE, REMOVE, CHANGE, TRUNCATE, RENAME, LINK, LIST,
+  /* With descriptors. */
+  READ, MAP, WRITE_BYTES, WRITE_PARTS, WRITE_AT, TRANSFER, CONTROL_DEVICE, CONTROL_FILE,
+  /* Others. */
+  FORK, CLONE, CLONE3, SIGNAL, SOCKET, CONNECT, SEND, COUNT_CORES, LOCK, DEBUG
+};
+
+/* The position of an argument, counted from 1. 0 if the call has none. */
+typedef unsigned char position;
+
+struct rule {
+  enum action action;
+  /* Without a path, the call is about the descriptor itself. */
+  position fd, path;
+  /* Those of `open`, or else AT_SYMLINK_NOFOLLOW. */
+  position flags;
+  enum last_link last;
+  /* The target of a rename, a link or a transfer. */
+  position second_fd, second_path;
+};
+
+/* NULL for a call that may have any effect. */
+const struct rule *rule_for(uint64_t number);
+
+/* The AUDIT_ARCH_ value of the calls that the rules are for. */
+extern const uint32_t OWN_ARCHITECTURE;
+
+#endif

@@ -1,0 +1,130 @@
+#include "states.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <limits.h>
+#include <sched.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/utsname.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+#include "../../../launcher/agent-socket.h"
+#include "../../../launcher/descriptors.h"
+#include "../../../launcher/records/file-digests.h"
+#include "../../../launcher/text.h"
+#include "../../../launcher/utc-offset.h"
+
+struct sighting look_at(const char *path) {
+  struct sighting seen = {.link = ""};
+  char link[PATH_MAX];
+  if (lstat(path, &seen.stat) < 0) return (struct sighting){.error = errno == ENOTDIR ? ENOENT : errno, .link = ""};
+  ssize_t length = S_ISLNK(seen.stat.st_mode) ? readlink(path, link, sizeof link) : 0;
+  if (length > 0) seen.link = text("%.*s", (int)length, link);
+  return seen;
+}
+
+bool has_type(const struct sighting *seen, mode_t type) { return seen->error == 0 && (seen->stat.st_mode & S_IFMT) == type; }
+
+/* Whether every change of a file on this device shows in its stamp. */
+static bool keeps_stamps(const char *path, dev_t device) {
+  static const uint32_t TYPES[] = FILE_SYSTEMS_WITH_CTIME;
+  static dev_t known = (dev_t)-1;
+  static bool keeps;
+  struct statfs system;
+  if (device == known) return keeps;
+  known = device;
+  keeps = false;
+  if (statfs(path, &system) < 0) return false;
+  for (size_t i = 0; i < sizeof TYPES / sizeof *TYPES; i++) keeps = keeps || TYPES[i] == (uint32_t)system.f_type;
+  return keeps;
+}
+
+static const char *contents_of(const char *path, const struct stat *file) {
+  unsigned char digest[DIGEST_BYTES];
+  struct stamp stamp = stamp_of(file);
+  bool is_read = (keeps_stamps(path, file->st_dev) ? find_digest : compute_digest)(AT_FDCWD, path, &stamp, digest);
+  if (!is_read) return access(path, R_OK) < 0 && errno == EACCES ? "unreadable" : NULL;
+  return text("%s", in_hex(digest).hex);
+}
+
+const char *state_of_path(char kind, const char *path, const struct sighting *seen) {
+  mode_t mode = seen->stat.st_mode;
+  if (kind == 'r') return seen->error == ENOENT || (has_type(seen, S_IFREG) && seen->stat.st_nlink == 1) ? "yes" : "no";
+  if (seen->error != 0) return seen->error == ENOENT ? "-" : text("error %d", seen->error);
+  if (S_ISLNK(mode)) return text("link %s", seen->link);
+  if (S_ISDIR(mode) && kind == 'p') return "directory";
+  const char *contents = S_ISREG(mode) && kind == 'f' ? contents_of(path, &seen->stat) : "";
+  return contents == NULL ? NULL : text("%o %s", mode, contents);
+}
+
+void add_to_listing(struct bytes *listing, const char *name, mode_t mode) {
+  char *item = text("%o %s", mode & S_IFMT, name);
+  put(listing, &item, sizeof item);
+}
+
+struct bytes list_directory(const char *path, bool (*is_omitted)(const char *directory, const char *name)) {
+  struct bytes listing = {0};
+  DIR *directory = opendir(path);
+  if (directory == NULL) add_to_listing(&listing, "", 0);
+  for (struct dirent *entry; directory != NULL && (entry = readdir(directory)) != NULL;) {
+    /* Without hybridgrid, the directory would not have the files that launchers are writing. */
+    if (fnmatch(".hg-*.tmp", entry->d_name, 0) == 0 || (is_omitted != NULL && is_omitted(path, entry->d_name))) continue;
+    struct stat file = {.st_mode = DTTOIF(entry->d_type)};
+    if (entry->d_type == DT_UNKNOWN) fstatat(dirfd(directory), entry->d_name, &file, AT_SYMLINK_NOFOLLOW);
+    add_to_listing(&listing, entry->d_name, file.st_mode);
+  }
+  if (directory != NULL) closedir(directory);
+  return listing;
+}
+
+const char *state_of_listing(struct bytes listing) {
+  char **items = (char **)(void *)listing.at;
+  size_t count = listing.length / sizeof *items;
+  struct sha256 hash = begin_sha256();
+  if (count > 0) qsort(items, count, sizeof *items, by_text);
+  for (size_t i = 0; i < count; i++) add_text(&hash, items[i]);
+  return text("%s", end_key(&hash).hex);
+}
+
+/* Which of the two streams a message went to is unknown if they are the same file, or the null device. */
+static const char *state_of_streams(void) {
+  struct stat out = {0}, err = {0}, null = {0};
+  fstat(STDOUT_FILENO, &out), fstat(STDERR_FILENO, &err), stat("/dev/null", &null);
+  return text("%d%d%d", is_same_inode(&out, &err), is_same_inode(&out, &null), is_same_inode(&err, &null));
+}
+
+static const char *state_of_cores(void) {
+  cpu_set_t cores;
+  return text("%d", sched_getaffinity(0, sizeof cores, &cores) < 0 ? 0 : CPU_COUNT(&cores));
+}
+
+/* After a restart, the processor and the kernel may be others. */
+static const char *state_of_host(void) {
+  struct utsname host;
+  return uname(&host) < 0 ? NULL : text("%s %s", host.nodename, system_text("/proc/sys/kernel/random/boot_id"));
+}
+
+const char *state_of(const char *input) {
+  const char *name = input + 1;
+  switch (*input) {
+    case 'p':
+    case 'r':
+    case 'f': {
+      struct sighting seen = look_at(name);
+      return state_of_path(*input, name, &seen);
+    }
+    case 'n': return state_of_listing(list_directory(name, NULL));
+    case 'v': return getenv(name) == NULL ? "" : text("=%s", getenv(name));
+    case 't': return text("%d%d", isatty(STDOUT_FILENO), isatty(STDERR_FILENO));
+    case 'w': return terminal_width() == NULL ? "" : terminal_width();
+    case 's': return state_of_streams();
+    case 'c': return state_of_cores();
+    case 'h': return state_of_host();
+    case 'd': return utc_offset_entry();
+    default: return NULL;
+  }
+}

@@ -1,0 +1,143 @@
+#include "trace.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/ptrace.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "../../../launcher/text.h"
+#include "../../../observer/supervisor.h"
+#include "../../../observer/system-calls.h"
+#include "calls.h"
+#include "inner-calls.h"
+#include "outcome.h"
+#include "path-calls.h"
+#include "reports.h"
+#include "states.h"
+#include "streams.h"
+
+/* The tracer leaves this for the supervisor, which knows in the end how long the command has taken. */
+static struct verdict {
+  char reason[32], cause[PATH_MAX];
+  /* Negative unless the tracer has seen the command end. */
+  double cpu_ms;
+} *verdict;
+
+enum { THREADS_MAX = 512 };
+static struct thread threads[THREADS_MAX];
+static size_t thread_count;
+/* A new thread may stop, and even end, before the tracer hears that it was started. */
+static long started = 1, ended;
+static double launchers_cpu_ms;
+
+static const long OWN_OPTIONS = PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACEEXEC;
+static const long CHILD_OPTIONS = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
+
+void give_up(const char *reason, const char *cause) {
+  snprintf(verdict->cause, sizeof verdict->cause, "%s", cause);
+  snprintf(verdict->reason, sizeof verdict->reason, "%s", reason);
+  _exit(0);
+}
+
+static struct thread *find_thread(pid_t id) {
+  for (size_t i = 0; i < thread_count; i++)
+    if (threads[i].id == id) return &threads[i];
+  return NULL;
+}
+
+bool is_traced_thread(pid_t id) { return find_thread(id) != NULL; }
+
+static struct thread *thread_of(pid_t id) {
+  struct thread *known = find_thread(id);
+  if (known != NULL) return known;
+  if (thread_count == THREADS_MAX) give_up("too-large", "");
+  threads[thread_count] = (struct thread){.id = id, .known_fd = -1};
+  return &threads[thread_count++];
+}
+
+static double cpu_ms_of(const struct rusage *usage) {
+  return (double)(usage->ru_utime.tv_sec + usage->ru_stime.tv_sec) * 1e3 + (double)(usage->ru_utime.tv_usec + usage->ru_stime.tv_usec) / 1e3;
+}
+
+/* The thread's parent hears of its end only when this has reaped it. */
+static void handle_end(pid_t program, struct thread *thread) {
+  siginfo_t end;
+  struct rusage usage = {0};
+  syscall(SYS_waitid, P_PID, thread->id, &end, WEXITED | WNOWAIT | __WALL, &usage);
+  bool has_succeeded = end.si_code == CLD_EXITED && end.si_status == 0;
+  ended++;
+  if (thread->is_launcher) launchers_cpu_ms += cpu_ms_of(&usage);
+  if (thread->id == program) {
+    verdict->cpu_ms = cpu_ms_of(&usage) - launchers_cpu_ms;
+    if (!has_succeeded) give_up("failed", "");
+    if (verdict->cpu_ms < COMMAND_CPU_MIN_MS) give_up("too-quick", "");
+    if (ended != started) give_up("outlives", "");
+  }
+  if (thread->is_launcher) end_inner_call(thread);
+  if (thread->id == program) {
+    report_outcome(verdict->cpu_ms);
+    _exit(0);
+  }
+  waitpid(thread->id, NULL, __WALL);
+  *thread = threads[--thread_count];
+}
+
+/* A launcher's children are not traced. The node tells what they have read. */
+static void handle_exec(struct thread *thread) {
+  bool was_launcher = thread->is_launcher;
+  thread->is_launcher = note_program(thread);
+  if (thread->is_launcher) begin_inner_call();
+  if (thread->is_launcher != was_launcher)
+    ptrace(PTRACE_SETOPTIONS, thread->id, NULL, (void *)(OWN_OPTIONS | (thread->is_launcher ? 0 : CHILD_OPTIONS)));
+}
+
+static void handle_stop(struct thread *thread, int status) {
+  int event = status >> 8, signal = status & 0xff;
+  bool is_call = signal == (SIGTRAP | 0x80);
+  if (is_call) handle_call(thread);
+  else if (event == PTRACE_EVENT_EXEC) handle_exec(thread);
+  else if (event != 0 && event != PTRACE_EVENT_STOP) started++;
+  if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) ptrace(PTRACE_LISTEN, thread->id, NULL, NULL);
+  else ptrace(PTRACE_SYSCALL, thread->id, NULL, (void *)(long)(is_call || event != 0 ? 0 : signal));
+}
+
+static bool attach(pid_t program) {
+  return ptrace(PTRACE_SEIZE, program, NULL, (void *)(OWN_OPTIONS | CHILD_OPTIONS)) == 0 && ptrace(PTRACE_INTERRUPT, program, NULL, NULL) == 0;
+}
+
+static void follow(pid_t program) {
+  for (;;) {
+    siginfo_t change;
+    if (waitid(P_ALL, 0, &change, WEXITED | WSTOPPED | WNOWAIT | __WALL) < 0) {
+      if (errno != EINTR) return;
+    } else if (change.si_code == CLD_TRAPPED || change.si_code == CLD_STOPPED) {
+      handle_stop(thread_of(change.si_pid), change.si_status);
+    } else {
+      handle_end(program, thread_of(change.si_pid));
+    }
+  }
+}
+
+static void report_verdict(void) {
+  struct rusage usage = {0};
+  getrusage(RUSAGE_CHILDREN, &usage);
+  if (verdict->reason[0] != '\0') report_run(verdict->reason, verdict->cause, verdict->cpu_ms < 0 ? cpu_ms_of(&usage) : verdict->cpu_ms);
+}
+
+void observe(void) {
+  static const struct supervision SUPERVISION = {COMMAND_TRACER_NAME, attach, follow, report_verdict};
+  verdict = mmap(NULL, sizeof *verdict, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (verdict == MAP_FAILED || !CAN_OBSERVE) return;
+  verdict->cpu_ms = -1;
+  /* The tracer has none of the command's descriptors. */
+  note_inherited_files();
+  save_facts();
+  start_tracer(&SUPERVISION);
+}

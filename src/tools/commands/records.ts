@@ -1,0 +1,184 @@
+import { crc32 } from 'node:zlib'
+import { asBuffer } from '../../base/data/bytes.ts'
+import { bytesOf, type Content, isInStore } from '../../base/data/content.ts'
+import { type Sha256Hex, sha256 } from '../../base/data/digest.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { RECORD_MAX_BYTES } from '../../base/launcher/record-constants.ts'
+import type { CallRecords } from '../../cache/call-records.ts'
+import type { CompileResult } from '../../cache/compile-result.ts'
+import { type ActionKey, asBlobDigest, blobDigest } from '../../cache/digest.ts'
+import { EVERY_RESULT, ruleName } from '../../cache/result-rules.ts'
+import type { BlobStore, CheckableFile } from '../../cache/store/blob-store.ts'
+import { headDigestOf } from '../../execution/privacy/file-parts.ts'
+import { Dependencies } from '../../inputs/dependencies.ts'
+import type { NodeState } from '../../inputs/node-state.ts'
+import { RecordWriter } from '../../repeats/record-writer.ts'
+import { EFFECT_KINDS, RECORD_KINDS } from './command-constants.ts'
+import type { ListEntry, ResultEntry, StoredEffect } from './entries.ts'
+import type { ReportedHit, ReportedRun } from './messages.ts'
+import { ALWAYS, type Period } from './periods.ts'
+
+// The command runner reads these records beside those of compiler calls. Each is named by a key. It has a CRC-32 of that name
+// and the rest, the period in which it holds, slots of the node's state with their values, its kind, and then:
+//
+//   list        a block of inputs, and a flag that only the node reads
+//   result      a block of paths that must not exist, the summary for the report of a hit, and the effects
+//   unobserved  the summary for the report
+//
+// An effect has a kind, a path, a mode, a block of bytes, and the path of a blob. If that is not empty, its size and CRC-32
+// follow, and it has the bytes. For a message, the mode is the descriptor.
+
+export interface CommandRecordsComponents {
+  readonly records: Pick<CallRecords, 'read' | 'replace'>
+  readonly blobs: Pick<BlobStore, 'checkable' | 'write'>
+  readonly nodeState: Pick<NodeState, 'note'>
+}
+
+/** Reading these with the record costs less than opening another file. */
+const INLINE_MAX_BYTES = 4_096
+
+/** The slots of the node's state that change when one of these entries is withdrawn. Take them before reading the entries. */
+export function statesOf(
+  { nodeState }: CommandRecordsComponents,
+  keys: readonly string[],
+): ReadonlyMap<number, number> {
+  const noted = new Dependencies()
+  for (const name of [EVERY_RESULT, ...keys.map((key) => ruleName(key as ActionKey))]) nodeState.note(name, noted)
+  return noted.states
+}
+
+interface Validity {
+  readonly period: Pick<Period, 'fromMs' | 'untilMs'>
+  readonly states: ReadonlyMap<number, number>
+}
+
+async function write(
+  { records }: CommandRecordsComponents,
+  name: Sha256Hex,
+  { period, states }: Validity,
+  addRest: (writer: RecordWriter) => unknown,
+): Promise<boolean> {
+  const writer = new RecordWriter().u32(0).double(period.fromMs).double(period.untilMs)
+  addRest(writer.block(() => [...states].map(([slot, value]) => writer.u32(slot).u32(value))))
+  const bytes = Buffer.from(writer.written)
+  bytes.writeUInt32LE(crc32(bytes.subarray(4), crc32(name)))
+  if (bytes.length <= RECORD_MAX_BYTES) await records.replace(name, bytes)
+  return bytes.length <= RECORD_MAX_BYTES
+}
+
+export function writeListRecord(
+  components: CommandRecordsComponents,
+  name: Sha256Hex,
+  states: Validity['states'],
+  { inputs, staysHere }: ListEntry,
+): Promise<boolean> {
+  return write(components, name, { period: ALWAYS, states }, (writer) =>
+    writer.u8(RECORD_KINDS.list).texts(inputs).u8(Number(staysHere)),
+  )
+}
+
+const STATES_OFFSET = 4 + 2 * 8
+
+/** Undefined if the record is gone, damaged or of another kind. */
+export function readListRecord(
+  { records }: CommandRecordsComponents,
+  name: Sha256Hex | undefined,
+): ListEntry | undefined {
+  return ifThere(() => {
+    const bytes = asBuffer((name && records.read(name)) ?? new Uint8Array())
+    const kindAt = STATES_OFFSET + 4 + bytes.readUInt32LE(STATES_OFFSET)
+    const isWhole = bytes.readUInt32LE() === crc32(bytes.subarray(4), crc32(name ?? ''))
+    if (!isWhole || bytes[kindAt] !== RECORD_KINDS.list) return undefined
+    return { inputs: bytes.toString('utf8', kindAt + 5, bytes.length - 2).split('\0'), staysHere: bytes.at(-1) !== 0 }
+  })
+}
+
+/** Mirrors `derived_key` in native/lookup.c. */
+export function unobservedName(name: Sha256Hex): Sha256Hex {
+  return sha256(`${name}\0unobserved\0`)
+}
+
+/** Has a command run untouched during a period. `run` says why. */
+export function writeUnobservedRecord(
+  components: CommandRecordsComponents,
+  name: Sha256Hex,
+  period: Validity['period'],
+  run: ReportedRun,
+): Promise<boolean> {
+  return write(components, unobservedName(name), { period, states: statesOf(components, []) }, (writer) =>
+    writer.u8(RECORD_KINDS.unobserved).text(`"ran":${JSON.stringify({ ...run, isEarlier: true })}`),
+  )
+}
+
+export interface RecordedResult extends Validity {
+  readonly entry: ResultEntry
+  readonly result: CompileResult
+  readonly summary: Omit<ReportedHit, 'outputs' | 'blobs'>
+}
+
+/** False if the result lacks a file, or the cache has no room. */
+export async function writeResultRecord(
+  components: CommandRecordsComponents,
+  name: Sha256Hex,
+  recorded: RecordedResult,
+): Promise<boolean> {
+  const { entry, result, summary } = recorded
+  const sources = new Map<StoredEffect, Source>()
+  const contents = new Map<string, Content>(result.outputs)
+  for (const effect of entry.effects) {
+    const source = effect.bytes && (await sourceOf(components, contents, effect.bytes))
+    if (source !== undefined) sources.set(effect, source)
+    else if (effect.kind === 'file' || effect.kind === 'append') return false
+  }
+  const outputs = Array.from(sources, ([{ path }, { size, head, blob }]) => ({
+    name: path,
+    bytes: size,
+    ...(head === undefined ? { file: blob?.path } : { head }),
+  }))
+  const blobs = [...sources.values()].flatMap(({ digest }) => digest ?? [])
+  return write(components, name, recorded, (writer) => {
+    writer.u8(RECORD_KINDS.result).texts(entry.temporary)
+    writer.text(`"hit":${JSON.stringify({ ...summary, outputs, blobs })}`)
+    for (const effect of entry.effects) {
+      const { inline = new Uint8Array(), blob, size = 0 } = sources.get(effect) ?? {}
+      writer.u8(EFFECT_KINDS[effect.kind]).text(effect.path).u32(effect.mode)
+      writer.block(() => (effect.kind === 'symlink' ? writer.text(effect.target) : writer.bytes(inline)))
+      if (blob === undefined) writer.text('')
+      else writer.text(blob.path).u32(size).u32(blob.crc32)
+    }
+    for (const { stream, hex } of entry.prints)
+      writer
+        .u8(EFFECT_KINDS.print)
+        .text('')
+        .u32(stream)
+        .block(() => writer.hex(hex))
+        .text('')
+  })
+}
+
+/** Where the command runner finds the bytes of a file. */
+interface Source {
+  readonly size: number
+  readonly inline?: Uint8Array
+  readonly blob?: CheckableFile
+  readonly digest?: Sha256Hex
+  readonly head?: string
+}
+
+async function sourceOf(
+  { blobs }: CommandRecordsComponents,
+  contents: Map<string, Content>,
+  { output, offset, size }: NonNullable<StoredEffect['bytes']>,
+): Promise<Source | undefined> {
+  const content = contents.get(output)
+  if (content === undefined || offset + size > content.length) return undefined
+  if (isInStore(content) && size === content.length) return { size, blob: content.file, digest: content.digest }
+  const whole = bytesOf(content)
+  contents.set(output, whole)
+  const bytes = whole.subarray(offset, offset + size)
+  const head = headDigestOf(bytes)
+  if (size <= INLINE_MAX_BYTES) return { size, inline: bytes, head }
+  const digest = asBlobDigest(blobDigest(bytes))
+  const blob = (await blobs.write(digest, bytes)) ? blobs.checkable(digest, crc32(bytes)) : undefined
+  return blob && { size, blob, digest, head }
+}
