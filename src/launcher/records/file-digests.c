@@ -29,9 +29,13 @@ struct entry {
 /* Room for 65,536 files in 5 MB. */
 enum { BUCKETS = 16384, WAYS = 4 };
 
+static int table = -1;
 static double bytes_left = RECORD_HASHED_MAX_BYTES;
 
-void allow_hashing(double bytes) { bytes_left = bytes; }
+void begin_hashing(double max_bytes) {
+  table = -1;
+  bytes_left = max_bytes;
+}
 
 static double in_ms(struct timespec time) { return (double)time.tv_sec * 1e3 + (double)time.tv_nsec / 1e6; }
 
@@ -80,7 +84,6 @@ bool compute_digest(int folder, const char *name, const struct stamp *stamp, uns
 }
 
 bool find_digest(int folder, const char *name, const struct stamp *stamp, unsigned char *digest) {
-  static int table = -1;
   struct rlimit limit; /* A write beyond `ulimit -f` would end the launcher. */
   if (table < 0 && getrlimit(RLIMIT_FSIZE, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY)
     table = open(in_state_directory(DIGESTS_NAME), O_RDWR | O_CLOEXEC);

@@ -18,8 +18,8 @@ struct stamp stamp_of(const struct stat *file);
 /* A round time may come from an image. Mirrors `isTimeOfKernel` in src/base/files/file-systems.ts. */
 bool has_time_of_kernel(const struct stat *file);
 
-/* Sets how much this process may read from now on. */
-void allow_hashing(double bytes);
+/* Sets how much this process may read from now on. A child that has closed its descriptors must call it again. */
+void begin_hashing(double max_bytes);
 
 /* Gets the SHA-256 of the regular file that has just shown `stamp`. False if it has changed, or would take too long to read. */
 bool find_digest(int folder, const char *name, const struct stamp *stamp, unsigned char *digest);

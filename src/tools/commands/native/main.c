@@ -44,7 +44,7 @@ static void serve(const char *library) {
   enum origin origin = find_origin();
   if (origin == NO_RULE) return;
   name_command();
-  allow_hashing(COMMAND_HASHED_MAX_BYTES);
+  begin_hashing(COMMAND_HASHED_MAX_BYTES);
   if (origin == TEST_OR_INSTALL) report_run("test-or-install", "", 0);
   else if (look_up()) observe();
 }

@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../../../launcher/records/file-digests.h"
 #include "../../../launcher/text.h"
 #include "../../../observer/supervisor.h"
 #include "../../../observer/system-calls.h"
@@ -113,6 +114,7 @@ static bool attach(pid_t program) {
 }
 
 static void follow(pid_t program) {
+  begin_hashing(COMMAND_HASHED_MAX_BYTES);
   for (;;) {
     siginfo_t change;
     if (waitid(P_ALL, 0, &change, WEXITED | WSTOPPED | WNOWAIT | __WALL) < 0) {
