@@ -1,5 +1,6 @@
-import { FILE_SYSTEMS_WITH_CTIME } from '../src/base/files/file-systems.ts'
+import { LIVE_ON_LINUX, OVERLAY } from '../src/base/files/file-systems.ts'
 import { FINE_GRANULE_MS, LARGE_FILE_BYTES, TIMESTAMP_GRANULE_MS } from '../src/base/files/settled.ts'
+import { PERIOD_MAX_MS } from '../src/base/files/stat-trust.ts'
 import { BUILD_VARIABLES, RESTORED_VARIABLE } from '../src/base/launcher/build-variables.ts'
 import * as shared from '../src/base/launcher/launcher-constants.ts'
 import * as records from '../src/base/launcher/record-constants.ts'
@@ -33,8 +34,13 @@ function header(guard: string, definitions: string): string {
 
 function commandConstants(): string {
   const { RECORD_KINDS, EFFECT_KINDS, ...others } = commands
+  const ofFiles = {
+    LIVE_FILE_SYSTEMS: [...LIVE_ON_LINUX],
+    OVERLAY_FILE_SYSTEM: OVERLAY,
+    STAT_PERIOD_MAX_MS: PERIOD_MAX_MS,
+  }
   return [
-    ...Object.entries({ ...others, FILE_SYSTEMS_WITH_CTIME }).map(([name, value]) => macro(name, value)),
+    ...Object.entries({ ...others, ...ofFiles }).map(([name, value]) => macro(name, value)),
     enumeration('record_kind', RECORD_KINDS, 'RECORD_'),
     enumeration('effect_kind', EFFECT_KINDS, 'EFFECT_'),
   ].join('')

@@ -13,7 +13,7 @@ import { ifThere } from './if-there.ts'
 export type FileSystemKind = 'live' | 'mixed' | 'unknown'
 
 /** Their numbers in Linux's `statfs`. */
-const LIVE_ON_LINUX: ReadonlySet<number> = new Set(
+export const LIVE_ON_LINUX: ReadonlySet<number> = new Set(
   Object.values({
     bcachefs: 0xca451a4e,
     btrfs: 0x9123683e,
@@ -27,9 +27,7 @@ const LIVE_ON_LINUX: ReadonlySet<number> = new Set(
     zfs: 0x2fc12fc1,
   }),
 )
-const OVERLAY = 0x794c7630
-/** Those that are not `unknown`, for native programs. */
-export const FILE_SYSTEMS_WITH_CTIME: readonly number[] = [...LIVE_ON_LINUX, OVERLAY]
+export const OVERLAY = 0x794c7630
 
 /** The kind of the file system that holds `path`. Undefined if the path is gone. */
 export function fileSystemKind(path: string, platform = process.platform): FileSystemKind | undefined {

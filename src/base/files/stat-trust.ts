@@ -10,7 +10,7 @@ export interface StatTrustComponents {
 /** Work for peers and compiles ahead of a build do not say where a build ends, so a pause this long counts as its end. */
 const PAUSE_MS = 10_000
 /** `hgbuild` may run an editor or a shell for days. */
-const PERIOD_MAX_MS = 300_000
+export const PERIOD_MAX_MS = 300_000
 /** Outside `hgbuild`, each call of a serial build looks like a new build, and hashing a compiler takes up to a second. */
 const COMPILER_PERIOD_MIN_MS = 10_000
 const BUILDS_MAX = 64

@@ -47,19 +47,20 @@ struct stamp stamp_of(const struct stat *file) {
 bool has_time_of_kernel(const struct stat *file) { return file->CTIME.tv_nsec % 10000000 != 0; }
 
 /* Whether every change after `now_ms` will give the file another stamp. Mirrors src/base/files/settled.ts. */
-static bool has_settled(const struct stat *file, double now_ms) {
+static bool has_settled(const struct stat *file, uint32_t period, double now_ms) {
   struct stamp stamp = stamp_of(file);
-  if (!has_time_of_kernel(file)) return false;
-  if (file->st_size >= LARGE_FILE_BYTES) return stamp.ctime_ms < now_ms - FINE_GRANULE_MS;
+  if (!has_time_of_kernel(file) && period == WITH_TIME_OF_KERNEL) return false;
+  if (has_time_of_kernel(file) && file->st_size >= LARGE_FILE_BYTES) return stamp.ctime_ms < now_ms - FINE_GRANULE_MS;
   return stamp.ctime_ms < now_ms - TIMESTAMP_GRANULE_MS;
 }
 
-static uint64_t crc_of(const struct entry *entry) {
-  return crc32_of(1, (const unsigned char *)entry, offsetof(struct entry, crc));
+/* An entry of another period looks damaged. */
+static uint64_t crc_of(const struct entry *entry, uint32_t period) {
+  return crc32_of(period == WITH_TIME_OF_KERNEL ? WITH_ANY_TIME : period, (const unsigned char *)entry, offsetof(struct entry, crc));
 }
 
 /* Fills in the digest, unless the file no longer has the entry's stamp. Sets the checksum only if the entry may be kept. */
-static bool read_digest(int folder, const char *name, struct entry *entry) {
+static bool read_digest(int folder, const char *name, uint32_t period, struct entry *entry) {
   static unsigned char chunk[65536];
   bytes_left -= entry->stamp.size;
   double began_ms = wall_time_ms();
@@ -73,17 +74,12 @@ static bool read_digest(int folder, const char *name, struct entry *entry) {
   close(fd);
   if (!is_whole) return false;
   end_sha256(&hash, entry->digest);
-  if (has_settled(&file, began_ms)) entry->crc = crc_of(entry);
+  if (has_settled(&file, period, began_ms)) entry->crc = crc_of(entry, period);
   struct stamp after = stamp_of(&file);
   return memcmp(&after, &entry->stamp, sizeof after) == 0;
 }
 
-bool compute_digest(int folder, const char *name, const struct stamp *stamp, unsigned char *digest) {
-  struct entry entry = {.stamp = *stamp};
-  return read_digest(folder, name, &entry) && memcpy(digest, entry.digest, DIGEST_BYTES);
-}
-
-bool find_digest(int folder, const char *name, const struct stamp *stamp, unsigned char *digest) {
+bool find_digest(int folder, const char *name, const struct stamp *stamp, uint32_t period, unsigned char *digest) {
   struct rlimit limit; /* A write beyond `ulimit -f` would end the launcher. */
   if (table < 0 && getrlimit(RLIMIT_FSIZE, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY)
     table = open(in_state_directory(DIGESTS_NAME), O_RDWR | O_CLOEXEC);
@@ -93,18 +89,18 @@ bool find_digest(int folder, const char *name, const struct stamp *stamp, unsign
   if (pread(table, bucket, sizeof bucket, offset) < 0) return false;
   size_t way = (size_t)getpid() % WAYS;
   for (size_t at = 0; at < WAYS; at++) {
-    if (memcmp(&bucket[at].stamp, stamp, sizeof *stamp) == 0 && bucket[at].crc == crc_of(&bucket[at]))
+    if (memcmp(&bucket[at].stamp, stamp, sizeof *stamp) == 0 && bucket[at].crc == crc_of(&bucket[at], period))
       return memcpy(digest, bucket[at].digest, DIGEST_BYTES);
     bool is_spent = bucket[at].crc == 0 || memcmp(&bucket[at].stamp, stamp, offsetof(struct stamp, size)) == 0;
     if (is_spent) way = at;
   }
   struct entry entry = {.stamp = *stamp};
-  if (!read_digest(folder, name, &entry)) return false;
+  if (!read_digest(folder, name, period, &entry)) return false;
   bool is_kept = entry.crc == 0 || pwrite(table, &entry, sizeof entry, offset + (off_t)(way * sizeof entry)) > 0;
   return is_kept && memcpy(digest, entry.digest, DIGEST_BYTES);
 }
 
 bool has_digest(int folder, const char *name, const struct stamp *stamp, const unsigned char *digest) {
   unsigned char found[DIGEST_BYTES];
-  return find_digest(folder, name, stamp, found) && memcmp(found, digest, DIGEST_BYTES) == 0;
+  return find_digest(folder, name, stamp, WITH_TIME_OF_KERNEL, found) && memcmp(found, digest, DIGEST_BYTES) == 0;
 }

@@ -21,13 +21,13 @@ bool has_time_of_kernel(const struct stat *file);
 /* Sets how much this process may read from now on. A child that has closed its descriptors must call it again. */
 void begin_hashing(double max_bytes);
 
+/* When an unchanged stamp proves that a file is unchanged. Any other number stands for one period in which that is believed. */
+enum { WITH_TIME_OF_KERNEL = 0, WITH_ANY_TIME = 1 };
+
 /* Gets the SHA-256 of the regular file that has just shown `stamp`. False if it has changed, or would take too long to read. */
-bool find_digest(int folder, const char *name, const struct stamp *stamp, unsigned char *digest);
+bool find_digest(int folder, const char *name, const struct stamp *stamp, uint32_t period, unsigned char *digest);
 
-/* The same without the table, for a file system whose stamps prove nothing. */
-bool compute_digest(int folder, const char *name, const struct stamp *stamp, unsigned char *digest);
-
-/* Whether `find_digest` finds this one. */
+/* Whether `find_digest` finds this one, on a device that the node has found trustworthy. */
 bool has_digest(int folder, const char *name, const struct stamp *stamp, const unsigned char *digest);
 
 #endif

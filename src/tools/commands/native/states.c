@@ -8,11 +8,13 @@
 #include <sched.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/statvfs.h>
 #include <sys/utsname.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
 #include "../../../launcher/agent-socket.h"
+#include "../../../launcher/crc32.h"
 #include "../../../launcher/descriptors.h"
 #include "../../../launcher/records/file-digests.h"
 #include "../../../launcher/text.h"
@@ -29,24 +31,33 @@ struct sighting look_at(const char *path) {
 
 bool has_type(const struct sighting *seen, mode_t type) { return seen->error == 0 && (seen->stat.st_mode & S_IFMT) == type; }
 
-/* Whether every change of a file on this device shows in its stamp. */
-static bool keeps_stamps(const char *path, dev_t device) {
-  static const uint32_t TYPES[] = FILE_SYSTEMS_WITH_CTIME;
-  static dev_t known = (dev_t)-1;
-  static bool keeps;
+enum file_system { LIVE, MIXED, UNKNOWN };
+
+/* Mirrors `fileSystemKind` in src/base/files/file-systems.ts. */
+static enum file_system file_system_of(const char *path) {
+  static const uint32_t LIVE_TYPES[] = LIVE_FILE_SYSTEMS;
   struct statfs system;
-  if (device == known) return keeps;
-  known = device;
-  keeps = false;
-  if (statfs(path, &system) < 0) return false;
-  for (size_t i = 0; i < sizeof TYPES / sizeof *TYPES; i++) keeps = keeps || TYPES[i] == (uint32_t)system.f_type;
-  return keeps;
+  if (statfs(path, &system) < 0) return UNKNOWN;
+  for (size_t i = 0; i < sizeof LIVE_TYPES / sizeof *LIVE_TYPES; i++)
+    if (LIVE_TYPES[i] == (uint32_t)system.f_type) return system.f_flags & ST_RDONLY ? MIXED : LIVE;
+  return (uint32_t)system.f_type == OVERLAY_FILE_SYSTEM ? MIXED : UNKNOWN;
+}
+
+/* Where a stamp proves nothing, a file is read again in each build. Mirrors src/base/files/stat-trust.ts. */
+static uint32_t period_for(const char *path, const struct stat *file) {
+  static dev_t device = (dev_t)-1;
+  static enum file_system kind;
+  if (file->st_dev != device) kind = file_system_of(path);
+  device = file->st_dev;
+  if (kind == LIVE || (kind == MIXED && has_time_of_kernel(file))) return WITH_ANY_TIME;
+  const char *build = getenv("HG_BUILD");
+  return crc32_of((uint32_t)(command.began_ms / STAT_PERIOD_MAX_MS), (const unsigned char *)build, strlen(build)) | 2;
 }
 
 static const char *contents_of(const char *path, const struct stat *file) {
   unsigned char digest[DIGEST_BYTES];
   struct stamp stamp = stamp_of(file);
-  bool is_read = (keeps_stamps(path, file->st_dev) ? find_digest : compute_digest)(AT_FDCWD, path, &stamp, digest);
+  bool is_read = find_digest(AT_FDCWD, path, &stamp, period_for(path, file), digest);
   if (!is_read) return access(path, R_OK) < 0 && errno == EACCES ? "unreadable" : NULL;
   return text("%s", in_hex(digest).hex);
 }

@@ -63,8 +63,15 @@ static struct thread *thread_of(pid_t id) {
   return &threads[thread_count++];
 }
 
-static double cpu_ms_of(const struct rusage *usage) {
-  return (double)(usage->ru_utime.tv_sec + usage->ru_stime.tv_sec) * 1e3 + (double)(usage->ru_utime.tv_usec + usage->ru_stime.tv_usec) / 1e3;
+static double in_ms(struct timeval time) { return (double)time.tv_sec * 1e3 + (double)time.tv_usec / 1e3; }
+static double cpu_ms_of(const struct rusage *usage) { return in_ms(usage->ru_utime) + in_ms(usage->ru_stime); }
+
+/* What the command would take outside compiler calls if it were not traced. A stop costs it about half as much as the tracer. */
+static double own_cpu_ms(const struct rusage *of_command) {
+  struct rusage of_tracer = {0};
+  getrusage(RUSAGE_SELF, &of_tracer);
+  double ms = cpu_ms_of(of_command) - launchers_cpu_ms - in_ms(of_tracer.ru_stime) / 2;
+  return ms < 0 ? 0 : ms;
 }
 
 /* The thread's parent hears of its end only when this has reaped it. */
@@ -76,7 +83,7 @@ static void handle_end(pid_t program, struct thread *thread) {
   ended++;
   if (thread->is_launcher) launchers_cpu_ms += cpu_ms_of(&usage);
   if (thread->id == program) {
-    verdict->cpu_ms = cpu_ms_of(&usage) - launchers_cpu_ms;
+    verdict->cpu_ms = own_cpu_ms(&usage);
     if (!has_succeeded) give_up("failed", "");
     if (verdict->cpu_ms < COMMAND_CPU_MIN_MS) give_up("too-quick", "");
     if (ended != started) give_up("outlives", "");
