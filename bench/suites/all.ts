@@ -2,6 +2,7 @@ import type { SuiteDescription } from '../document/bench-document.ts'
 import type { MainSuite } from '../main-suites/main-suite.ts'
 import type { Suite } from '../suite.ts'
 import { bucketSuite } from './bucket.ts'
+import { commandsSuite } from './commands.ts'
 import { cudaSuite } from './cuda.ts'
 import { DESK_SUITES } from './desk.ts'
 import { firstHitsSuite } from './first-hits.ts'
@@ -31,6 +32,7 @@ export const OTHER_SUITES: readonly Suite[] = [
   worktree,
   firstHitsSuite,
   bucketSuite,
+  commandsSuite,
   packagesSuite,
   ripgrepSuite,
   cudaSuite,
