@@ -10,8 +10,15 @@ const SOURCE_MAX_BYTES = 10_000_000
 const OTHER_COMPILERS =
   /\b(?:ghc|dh-cargo|dh-golang|dh-ocaml|dh-sequence-(?:cargo|golang|ocaml)|fp-compiler|fpc|gnat)\b/
 
-/** The small source packages of a release that make a program or library for the C library, sorted by name. */
-export async function smallPackages(suite: Suite): Promise<readonly string[]> {
+export interface SmallPackage {
+  readonly name: string
+  readonly installedKib: number
+  /** The field `Build-Depends`. */
+  readonly buildDependencies: string
+}
+
+/** The small source packages of a release that make a program or library for the C library. */
+export async function smallPackages(suite: Suite): Promise<readonly SmallPackage[]> {
   const lists = join(await buildSystem(suite), 'var/lib/apt/lists')
   const installedKib = new Map<string, number>()
   const native = new Set<string>()
@@ -21,11 +28,15 @@ export async function smallPackages(suite: Suite): Promise<readonly string[]> {
     installedKib.set(source, (installedKib.get(source) ?? 0) + Number(field('Installed-Size')))
     if (/\blibc6\b/.test(field('Depends'))) native.add(source)
   }
-  const names = stanzas(lists, '*_Sources')
+  const packages = stanzas(lists, '*_Sources')
     .filter((field) => !OTHER_COMPILERS.test(field('Build-Depends')) && bytesOf(field('Files')) <= SOURCE_MAX_BYTES)
-    .map((field) => field('Package'))
-    .filter((name) => native.has(name) && (installedKib.get(name) ?? 0) <= INSTALLED_MAX_KIB)
-  return [...new Set(names)].sort()
+    .map((field) => {
+      const name = field('Package')
+      return { name, installedKib: installedKib.get(name) ?? 0, buildDependencies: field('Build-Depends') }
+    })
+    .filter((each) => native.has(each.name) && each.installedKib <= INSTALLED_MAX_KIB)
+  // A list may have several versions of a package.
+  return [...new Map(packages.map((each) => [each.name, each])).values()]
 }
 
 /** The stanzas of one of apt's lists, each as a function from a field's name to its value. */

@@ -48,7 +48,8 @@ export function oracleOf({ objects }: Compared, unreproducible: readonly string[
   return [...objects.keys()].some((path) => !unreproducible.includes(`object ${path}`)) ? 'objects' : 'nothing'
 }
 
-function messages({ output }: Pick<Compared, 'output'>): readonly string[] {
+/** The lines that compilers, assemblers and linkers printed. */
+export function messages({ output }: Pick<Compared, 'output'>): readonly string[] {
   return linesOf(output)
     .filter((line) => (MESSAGE.test(line) || BINUTILS_MESSAGE.test(line)) && !OTHER_PROGRAM.test(line))
     .map((line) => line.replace(TEMPORARY_FILE, '/tmp/FILE'))

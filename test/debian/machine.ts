@@ -13,6 +13,7 @@ import { type CpuGroup, cpuGroups, inGroup } from '../lab/cpu-group.ts'
 import { eventually } from '../lab/eventually.ts'
 import { LAB_PREFIX, removeGroup } from '../lab/sweep.ts'
 import { USER } from './base-systems.ts'
+import { endedProcesses, totalSeconds } from './process-accounting.ts'
 
 export interface MachineInit {
   /** An empty directory for what the machine writes. */
@@ -135,6 +136,11 @@ export class Machine {
   /** The kernel's records of all processes that have ended. */
   accounting(): Buffer {
     return readFileSync(this.path(ACCOUNTING))
+  }
+
+  /** The CPU time of all its commands so far. Without a control group, only ended processes count. */
+  cpuSeconds(): number {
+    return this.#group?.usedSeconds() ?? totalSeconds(endedProcesses(this.accounting()))
   }
 
   /** Starts a shell command, with nothing of this machine's environment. */

@@ -5,18 +5,24 @@ import { PassedOver, PROFILES, SOURCE } from './prepare.ts'
 import { type EndedProcess, endedProcesses, totalSeconds } from './process-accounting.ts'
 import type { Trial } from './trial.ts'
 
-/** What one build of a package did. */
-export interface PackageBuild {
+/** How a build ran. */
+export interface BuildRun {
   readonly exitCode: number | undefined
   /** Its stdout and stderr. */
   readonly output: string
+  /** All that ended on the machine meanwhile. */
+  readonly processes: readonly EndedProcess[]
+  readonly wallSeconds: number
+  /** Of the whole machine, with its node. */
+  readonly cpuSeconds: number
+}
+
+/** What one build of a package did. */
+export interface PackageBuild extends BuildRun {
   /** The digests of the binary packages, by their names. */
   readonly products: ReadonlyMap<string, string>
   /** The digests of the objects that it left in its tree, by their paths. */
   readonly objects: ReadonlyMap<string, string>
-  /** All that ended on the machine meanwhile. */
-  readonly processes: readonly EndedProcess[]
-  readonly wallSeconds: number
 }
 
 export interface BuildInit {
@@ -28,12 +34,22 @@ export interface BuildInit {
 }
 
 /** Every build runs here, because paths end up in what it makes. */
-const TREE = '/build/source'
+export const TREE = '/build/source'
 const BUILD_MAX_MS = 3_600_000
 const CPU_CHECK_MS = 2_000
 
 /** Builds a package from a fresh copy of its source. */
 export async function buildPackage(machine: Machine, trial: Trial, init: BuildInit): Promise<PackageBuild> {
+  return {
+    ...(await runBuild(machine, trial, init)),
+    products: await digests(machine, `find ${trial.part?.products ?? '../*deb'} -type f`),
+    // gcc gives the sections of an LTO object random names.
+    objects: await digests(machine, `find . -type f -name '*.o' -exec grep -L '[.]gnu[.]lto_' {} +`),
+  }
+}
+
+/** The same without reading what it made. */
+export async function runBuild(machine: Machine, trial: Trial, init: BuildInit): Promise<BuildRun> {
   const { asUser, part } = trial
   const { log, under, cpuMaxSeconds = Number.POSITIVE_INFINITY } = init
   const own = asUser ? `chown -hR ${USER.name}: /fresh` : 'true'
@@ -46,6 +62,7 @@ export async function buildPackage(machine: Machine, trial: Trial, init: BuildIn
     : 'dpkg-buildpackage --build=any --no-sign --no-check-builddeps --no-pre-clean'
   const env = { ...environmentOf(trial), ...under?.env }
   const start = machine.accounting().length
+  const cpuBefore = machine.cpuSeconds()
   const processes = () => endedProcesses(machine.accounting(), start)
   const build = machine.spawn(`exec ${under?.command ?? ''} ${command}`, {
     asUser,
@@ -63,9 +80,7 @@ export async function buildPackage(machine: Machine, trial: Trial, init: BuildIn
     output: readFileSync(log, 'utf8'),
     processes: processes(),
     wallSeconds: ms / 1000,
-    products: await digests(machine, `find ${part?.products ?? '../*deb'} -type f`),
-    // gcc gives the sections of an LTO object random names.
-    objects: await digests(machine, `find . -type f -name '*.o' -exec grep -L '[.]gnu[.]lto_' {} +`),
+    cpuSeconds: machine.cpuSeconds() - cpuBefore,
   }
 }
 

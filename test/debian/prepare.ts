@@ -9,6 +9,8 @@ export const SOURCE = '/usr/src/package/source'
 /** A package that cannot be tried, through no fault of hybridgrid's. */
 export class PassedOver extends Error {}
 
+export const OTHER_KIND = 'it is not of the wanted kind'
+
 /** Leaves out tests and documentation, and what only they need. */
 export const PROFILES = ['nocheck', 'nodoc']
 
@@ -17,7 +19,8 @@ const DEPENDENCIES_MAX_BYTES = 100_000_000
 const STEP = { timeoutMs: 900_000, env: { DEBIAN_FRONTEND: 'noninteractive' }, cwd: '/usr/src' }
 
 /** Fetches a package's source and installs what it needs. Returns the layers of a machine that can build it. */
-export async function prepare({ name, suite, part, cpuMaxSeconds }: Trial, folder: string): Promise<readonly string[]> {
+export async function prepare(trial: Trial, folder: string): Promise<readonly string[]> {
+  const { name, suite, part, cpuMaxSeconds, sourceTest } = trial
   const base = await buildSystem(suite)
   const machine = await Machine.boot({ folder: join(folder, 'prepared'), layers: [base], network: 'host' })
   const step = (why: string, line: string) =>
@@ -32,6 +35,7 @@ export async function prepare({ name, suite, part, cpuMaxSeconds }: Trial, folde
       : 'dpkg-source --no-check -x *.dsc source'
     const download = `apt-get -qq source --only-source --download-only ${patterns ? '--tar-only' : ''} ${name}`
     await step('the mirror lacks its source', `mkdir package; cd package; ${download}; ${unpack}`)
+    if (sourceTest !== undefined) await step(OTHER_KIND, `cd ${SOURCE}; ${sourceTest}`)
     if (cpuMaxSeconds !== undefined) {
       const downloads = await step('its build dependencies cannot be installed', `apt-get -qq --print-uris ${install}`)
       const bytes = downloads.split('\n').reduce((sum, line) => sum + (Number(line.split(' ')[2]) || 0), 0)

@@ -7,15 +7,18 @@ import { mustRun } from '../lab/command.ts'
 import { type AloneSeconds, timeAlone } from './alone.ts'
 import { bareSystem, DEBIAN_FOLDER, rebuildingMissing } from './base-systems.ts'
 import { CHOSEN } from './chosen.ts'
+import { runCommandsSample } from './commands/sample.ts'
 import { PassedOver } from './prepare.ts'
 import { rebuild } from './rebuild.ts'
 import { describeResult, describeTotals, meetsGoals } from './report.ts'
 import { type Result, resultFolder, storedResult, storeResult } from './results.ts'
-import { drawTrials, type Trial } from './trial.ts'
+import { type DrawnTrial, drawTrials, type Trial } from './trial.ts'
 
 // Rebuilds Debian packages with and without hgbuild; docs/development/full-builds.md has the method and the options.
 
-const DEFAULT_SAMPLE = { size: 80, seed: 2026 }
+const DEFAULT_SAMPLE = { size: 80, seed: 2026, cpuSeconds: 60 }
+/** `--commands` builds each package at least six times. */
+const COMMANDS_SAMPLE = { size: 20, cpuSeconds: 15 }
 
 const { values, positionals: names } = parseArgs({
   allowPositionals: true,
@@ -23,15 +26,18 @@ const { values, positionals: names } = parseArgs({
     sample: { type: 'string' },
     seed: { type: 'string', default: String(DEFAULT_SAMPLE.seed) },
     minutes: { type: 'string', default: 'Infinity' },
-    'cpu-seconds': { type: 'string', default: '60' },
+    'cpu-seconds': { type: 'string' },
     'at-once': { type: 'string', default: String(availableParallelism()) },
     alone: { type: 'boolean', default: false },
+    commands: { type: 'boolean', default: false },
+    'prepare-only': { type: 'boolean', default: false },
     chosen: { type: 'boolean', default: false },
     again: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
   },
 })
 const lastStart = performance.now() + Number(values.minutes) * 60_000
+const revision = (await mustRun(['git', 'describe', '--always', '--dirty', '--exclude=*'])).trim()
 
 async function main(): Promise<number> {
   const missing = rebuildingMissing()
@@ -39,7 +45,9 @@ async function main(): Promise<number> {
     console.error(`error: cannot rebuild packages: ${missing}`)
     return 2
   }
-  const drawn = await drawTrials(Number(values.seed), Number(values['cpu-seconds']))
+  const defaults = values.commands ? COMMANDS_SAMPLE : DEFAULT_SAMPLE
+  const drawn = await drawTrials(Number(values.seed), Number(values['cpu-seconds'] ?? defaults.cpuSeconds))
+  if (values.commands) return runCommands(drawn)
   await bareSystem()
   const named = names.map((name) => [...CHOSEN, ...drawn].find((trial) => trial.name === name) ?? unknown(name))
   const chosen = names.length > 0 ? named : values.sample === undefined ? CHOSEN : []
@@ -52,6 +60,19 @@ async function main(): Promise<number> {
   const left = size + chosen.length - builds.length
   if (left > 0) console.log(`\n${left} packages are left; the same command goes on with them.`)
   return left === 0 && meetsGoals(builds) ? 0 : 1
+}
+
+function runCommands(drawn: readonly DrawnTrial[]): Promise<number> {
+  return runCommandsSample(drawn, {
+    named: names.map((name) => drawn.find((trial) => trial.name === name) ?? unknown(name)),
+    size: Number(values.sample ?? COMMANDS_SAMPLE.size),
+    atOnce: Number(values['at-once']),
+    again: values.again || names.length > 0,
+    prepareOnly: values['prepare-only'],
+    hasTime: () => performance.now() < lastStart,
+    revision,
+    inWorkFolder,
+  })
 }
 
 /** Times the packages that build, one at a time, on a machine without peers. */
@@ -98,7 +119,6 @@ async function runTrials(trials: readonly Trial[], wanted: number): Promise<read
 
 /** Undefined after an error, which is printed. The trial is then repeated by the next run. */
 async function runTrial(trial: Trial): Promise<Result | undefined> {
-  const revision = (await mustRun(['git', 'describe', '--always', '--dirty', '--exclude=*'])).trim()
   try {
     const outcome = await inWorkFolder(trial, (work) => rebuild(trial, { work, logs: resultFolder(trial) })).then(
       (rebuilt) => ({ rebuilt }),

@@ -1,6 +1,6 @@
 import { sha256 } from '../../src/base/data/digest.ts'
 import { SimRandom } from '../sim/random.ts'
-import { smallPackages } from './archive.ts'
+import { type SmallPackage, smallPackages } from './archive.ts'
 import { SUITES, type Suite } from './base-systems.ts'
 
 /** What varies from package to package. */
@@ -19,9 +19,13 @@ export interface Trial extends Conditions {
   readonly name: string
   /** Set if it was drawn. It is passed over if its plain build takes more CPU time. */
   readonly cpuMaxSeconds?: number
+  /** It is passed over unless this shell command succeeds in its source. */
+  readonly sourceTest?: string
   /** Builds only a part, instead of the binary packages. */
   readonly part?: PartialBuild
 }
+
+export type DrawnTrial = Trial & SmallPackage & { readonly cpuMaxSeconds: number }
 
 export interface PartialBuild {
   /** The packages to install, instead of the build dependencies. */
@@ -37,10 +41,10 @@ export interface PartialBuild {
 }
 
 /** All small packages in the order of a seed. A package's place and conditions do not depend on the rest of the archive. */
-export async function drawTrials(seed: number, cpuMaxSeconds: number): Promise<readonly Trial[]> {
-  const trials: Trial[] = []
+export async function drawTrials(seed: number, cpuMaxSeconds: number): Promise<readonly DrawnTrial[]> {
+  const trials: DrawnTrial[] = []
   for (const suite of SUITES) {
-    const all = (await smallPackages(suite)).map((name) => ({ ...drawTrial(seed, name), cpuMaxSeconds }))
+    const all = (await smallPackages(suite)).map((each) => ({ ...each, ...drawTrial(seed, each.name), cpuMaxSeconds }))
     trials.push(...all.filter((trial) => trial.suite === suite))
   }
   const places = new Map(trials.map((trial) => [trial, sha256(Buffer.from(`${seed} ${trial.name}`))]))
