@@ -39,20 +39,21 @@ static bool reap_soon(pid_t child, int *status) {
   return true;
 }
 
-static int reap_program(pid_t program) {
+static int reap_program(const struct supervision *supervision, pid_t program) {
   int status;
   while (waitpid(program, &status, WNOHANG) == 0) {
-    int number = sigwaitinfo(&awaited, NULL);
+    siginfo_t received;
+    int number = sigwaitinfo(&awaited, &received);
     if (number < 0 || number == SIGCHLD) continue;
     /* It usually went to the whole process group, and a second one would keep gcc from removing its temporary files. */
-    if (reap_soon(program, &status)) break;
-    kill(program, number);
+    if (supervision->is_for_program == NULL && reap_soon(program, &status)) break;
+    if (supervision->is_for_program == NULL || supervision->is_for_program(&received)) kill(program, number);
   }
   return status;
 }
 
 static _Noreturn void supervise(const struct supervision *supervision, pid_t program, pid_t tracer) {
-  int status = reap_program(program);
+  int status = reap_program(supervision, program);
   if (tracer > 0) reap_soon(tracer, NULL);
   if (supervision->ended != NULL) supervision->ended();
   if (WIFEXITED(status)) _exit(WEXITSTATUS(status));

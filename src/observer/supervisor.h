@@ -5,6 +5,7 @@
 #ifndef HG_SUPERVISOR_H
 #define HG_SUPERVISOR_H
 
+#include <signal.h>
 #include <stdbool.h>
 #include <sys/types.h>
 
@@ -16,6 +17,8 @@ struct supervision {
   void (*follow)(pid_t program);
   /* Runs in the supervisor when both children have ended, unless it is NULL. */
   void (*ended)(void);
+  /* Whether a signal has reached only the supervisor. If this is NULL, each one is passed on unless the program ends soon. */
+  bool (*is_for_program)(const siginfo_t *received);
 };
 
 /*

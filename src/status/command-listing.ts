@@ -56,7 +56,8 @@ const REASONS: Readonly<Record<CommandReason, CommandReasonText>> = {
   'second-run': { why: 'this was its second run with these inputs; both agreed, so its result is now in the cache' },
   differs: {
     why: 'an earlier run with the same inputs gave other outputs',
-    remedy: 'Keep times, process IDs and random values out of its outputs.',
+    remedy:
+      'Keep times, process IDs and random values out of its outputs; for `.pyc` files, set PYTHONDONTWRITEBYTECODE=1. Then build once with `--recache`.',
   },
   'too-quick': { why: 'it is too quick to gain from the cache' },
   failed: { why: 'it failed' },
@@ -71,7 +72,7 @@ const REASONS: Readonly<Record<CommandReason, CommandReasonText>> = {
     remedy: 'Have it write that file inside the build directory.',
   },
   'special-output': {
-    why: 'it made a hard link or a device, or set the owner, time or attributes of a file',
+    why: 'it made a hard link or a device, renamed a directory, or set the owner, time or attributes of a file',
   },
   'outside-input': { why: 'it read something other than a regular file' },
   'side-effect': { why: 'it had an effect that the cache cannot repeat' },

@@ -44,6 +44,7 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   '/usr/bin/python3-config': ['python3-dev', BOTH],
   proot: ['proot', INTEGRATION],
   gdb: ['gdb', INTEGRATION],
+  gfortran: ['gfortran', INTEGRATION],
   lldb: ['lldb', INTEGRATION],
   scons: ['scons', ['lan']],
   autoconf: ['autoconf', ['lan']],

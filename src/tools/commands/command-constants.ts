@@ -8,6 +8,8 @@ export const COMMAND_CPU_MIN_MS = 10
 /** These keep the report of a run within one frame. libtool with its compiles looks at about 600 paths. */
 export const COMMAND_PATHS_MAX = 16_384
 export const COMMAND_PRINTED_MAX_BYTES = 256 * 1024
+/** A text that a command reads and then changes goes to the node with the report, to be searched for variables. */
+export const COMMAND_EDITED_MAX_BYTES = 1024 * 1024
 /** The node reads a command's outputs into memory. */
 export const COMMAND_OUTPUTS_MAX_BYTES = 256 * 1024 * 1024
 /** Hashing this much takes a few seconds. Each version of a file is hashed once. */
@@ -17,11 +19,24 @@ export const COMMAND_RECORDS_MAX = 6
 /** Reports show no more of a command line. */
 export const COMMAND_SHOWN_MAX_BYTES = 400
 
+/** A runner touches this file in the state directory when the node has not answered. The next ones do not ask for a while. */
+export const SILENT_NODE_NAME = 'node-silent'
+export const SILENT_NODE_MS = 60_000
+
 /** Begins the line of a command among the reports of launchers. */
 export const COMMAND_REPORT = 'command\t'
 
 export const RECORD_KINDS = { list: 1, result: 2, unobserved: 3 } as const
-export const EFFECT_KINDS = { remove: 1, directory: 2, file: 3, append: 4, symlink: 5, mode: 6, print: 7 } as const
+export const EFFECT_KINDS = {
+  remove: 1,
+  directory: 2,
+  file: 3,
+  append: 4,
+  symlink: 5,
+  mode: 6,
+  touch: 7,
+  print: 8,
+} as const
 
 /**
  * The variables that describe the terminal, the login, the CI job and hybridgrid itself. A final `*` matches any ending. One of

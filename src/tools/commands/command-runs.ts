@@ -8,7 +8,7 @@ import { identifyRun, type ObservedRun } from './identify-run.ts'
 import { innerFacts } from './inner-calls.ts'
 import { type AboutCommand, BUILD_TOOL, type Outcome, type ReportedRun } from './messages.ts'
 import { NamedVariables } from './named-variables.ts'
-import { unobservedName, writeUnobservedRecord } from './records.ts'
+import { readListRecord, unobservedName, writeUnobservedRecord } from './records.ts'
 import { type Refusal, readOutputs } from './run-outputs.ts'
 import { type IdentifiedRun, storeRun } from './store-run.ts'
 
@@ -59,7 +59,7 @@ export class CommandRuns {
 
   async #identify(run: ObservedRun): Promise<IdentifiedRun | Refusal> {
     const { outcome, call, inner, outputs } = run
-    const identity = await identifyRun(this.#variables, run)
+    const identity = await identifyRun(this.#variables, readListRecord(this.#components, outcome.lists.at(-1)), run)
     if ('reason' in identity) return identity
     const written = Array.from(outputs.contents, ([name, bytes]) => ({
       name,
@@ -67,7 +67,8 @@ export class CommandRuns {
       digest: () => headDigestOf(bytes),
     }))
     const sharing = sharingOf(this.#components, call, identity.inputs, written)
-    const isMadePrivate = inner.isPrivate && sharing !== undefined
+    // Unlike a marker, a secret shows in no path, and so makes the result private for good.
+    const isMadePrivate = identity.isSecret || (inner.isPrivate && sharing !== undefined)
     const asPrivate = isMadePrivate ? callOfCommand(this.#components, { ...outcome, isPrivate: true }) : undefined
     if (asPrivate !== undefined) sharingOf(this.#components, asPrivate, identity.inputs, written)
     return { ...run, ...identity, isMadePrivate, sharing: identity.staysHere || inner.isPrivate ? undefined : sharing }

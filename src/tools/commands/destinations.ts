@@ -78,17 +78,32 @@ export function isInAny(path: string, directories: readonly string[]): boolean {
   return directories.some((directory) => isBelow(path, directory))
 }
 
-/** Whether a run has read anything but the build's own files and those that every user of the system can read. */
-export function readsOwnFiles(
+/** The mode of the regular file that an input's state describes, if the input covers its contents. */
+function modeOf(input: string, state: string): number | undefined {
+  const [, mode] = (input.startsWith('f') && /^10(\d{4}) (?!unreadable)/.exec(state)) || []
+  return mode === undefined ? undefined : Number.parseInt(mode, 8)
+}
+
+/** Whether a run depends on the contents of a file or directory that is neither the build's nor the system's. */
+export function readsElsewhere(
   states: ReadonlyMap<string, string>,
   directories: readonly string[],
   home: string | undefined,
 ): boolean {
   const ofBuild = directories.filter((directory) => home === undefined || !isBelow(home, directory))
-  return [...states].some(([input, state]) => {
-    const [, mode] = (input.startsWith('f') && /^(10\d{4}) /.exec(state)) || []
-    if ((mode === undefined && !input.startsWith('n')) || isInAny(input.slice(1), ofBuild)) return false
-    const isPublic = mode === undefined || (Number.parseInt(mode, 8) & 0o004) !== 0
-    return !isPublic || !isInAny(input.slice(1), SYSTEM_DIRECTORIES)
-  })
+  const isInHome = (path: string) => home !== undefined && home !== '/' && isBelow(path, home)
+  const isKnown = (path: string) => isInAny(path, ofBuild) || (isInAny(path, SYSTEM_DIRECTORIES) && !isInHome(path))
+  return [...states].some(
+    ([input, state]) => (input.startsWith('n') || modeOf(input, state) !== undefined) && !isKnown(input.slice(1)),
+  )
+}
+
+const READABLE_BY_OTHERS = 0o044
+
+/** Whether a run depends on a file that only its owner may read, although the umask would allow more. */
+export function readsProtectedFile(states: ReadonlyMap<string, string>, umask: number): boolean {
+  const usual = READABLE_BY_OTHERS & ~umask
+  return (
+    usual !== 0 && [...states].some(([input, state]) => ((modeOf(input, state) ?? usual) & READABLE_BY_OTHERS) === 0)
+  )
 }

@@ -26,7 +26,13 @@ export type ListEntry = Shaped<typeof isList>
 
 /** What the first run with some inputs has left behind, for a later run to agree with. */
 export const runAt = (key: Sha256Hex, variant = '') => keyFor(key, `run ${variant}`)
-export const isRunEntry = fields({ digest: isKey, beganMs: amount, endedMs: amount, temporary: many(cleanText) })
+export const isRunEntry = fields({
+  digest: isKey,
+  files: many(cleanText),
+  beganMs: amount,
+  endedMs: amount,
+  temporary: many(cleanText),
+})
 export type RunEntry = Shaped<typeof isRunEntry>
 
 export const resultAt = (key: Sha256Hex, { unit, fromMs }: Period) => keyFor(key, `result ${unit} ${fromMs}`)

@@ -1,12 +1,11 @@
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import type { Call } from '../../execution/calls/call.ts'
-import { SHELL_VARIABLES } from './command-constants.ts'
-import { readsOwnFiles } from './destinations.ts'
+import { readsElsewhere, readsProtectedFile } from './destinations.ts'
 import type { ListEntry } from './entries.ts'
 import type { InnerFacts } from './inner-calls.ts'
 import { FACTS, keyOf, MAY_HOLD_DATE, OF_THIS_MACHINE } from './inputs.ts'
 import type { Outcome } from './messages.ts'
-import { isSessionVariable, NATIVE_PROCESSOR, type NamedVariables, namedInText } from './named-variables.ts'
+import { CALENDAR, countsOnlyIfNamed, NATIVE_PROCESSOR, type NamedVariables, namedInText } from './named-variables.ts'
 import { hasUsedCalendar } from './periods.ts'
 import { holdsSecret, holdsYear, namesMachine, type Refusal, type RunOutputs } from './run-outputs.ts'
 
@@ -25,21 +24,24 @@ export interface ObservedRun {
 /** Compilers read these to colour and wrap their messages. */
 const FOR_MESSAGES = ['t', 'w', 'vTERM', 'vCOLORTERM', 'vCOLUMNS']
 
-/** Finds all inputs of a run, and the key that covers them. */
+/** Finds all inputs of a run, and a key that covers them. `looked` is the last list that its lookup has followed. */
 export async function identifyRun(
   variables: NamedVariables,
+  looked: ListEntry | undefined,
   { outcome, call: { env }, directories, states: ofPaths, inner, outputs, endedMs }: ObservedRun,
-): Promise<(ListEntry & { readonly key: Sha256Hex }) | Refusal> {
-  const named = new Set(namedInText(outcome.argv.join(' ')))
+): Promise<(ListEntry & { readonly key: Sha256Hex; readonly isSecret: boolean }) | Refusal> {
+  const values = [...env].flatMap(([name, value]) => (countsOnlyIfNamed(name) ? [] : value)) // One may be a script.
+  const named = new Set(namedInText([...outcome.argv, ...values, ...outcome.edited].join(' ')))
   for (const path of outcome.read) {
     const names = await variables.inFile(path, ofPaths.get(`f${path}`) ?? path)
     if (names === undefined) return { reason: 'changed', cause: path }
     for (const name of names) named.add(name)
   }
-  const counted = [...named].filter((name) => isSessionVariable(name) || SHELL_VARIABLES.includes(name))
+  const counted = [...named].filter(countsOnlyIfNamed)
   const others = new Set([...inner.inputs, ...counted.map((name) => `v${name}`)])
   if (inner.keys.length > 0 && outcome.prints.length > 0) for (const input of FOR_MESSAGES) others.add(input)
-  if (hasUsedCalendar([...ofPaths.keys()], env) || holdsYear(outputs, endedMs)) others.add(MAY_HOLD_DATE)
+  if (named.has(CALENDAR) || hasUsedCalendar([...ofPaths.keys()], env) || holdsYear(outputs, endedMs))
+    others.add(MAY_HOLD_DATE)
   if (named.has(NATIVE_PROCESSOR) || namesMachine(outputs, outcome)) others.add(OF_THIS_MACHINE)
 
   const states = new Map(ofPaths)
@@ -48,10 +50,11 @@ export async function identifyRun(
     states.set(input, fact ? outcome.facts[fact] : value === undefined ? '' : `=${value}`)
   }
   const inputs = [...states.keys()].sort()
+  const isSecret = holdsSecret(outputs, outcome, env, named) || readsProtectedFile(ofPaths, outcome.umask)
   const staysHere =
-    inner.staysHere ||
-    others.has(OF_THIS_MACHINE) ||
-    readsOwnFiles(ofPaths, directories, env.get('HOME')) ||
-    holdsSecret(outputs, outcome, env, named)
-  return { inputs, staysHere, key: keyOf(outcome.name, inputs, states) }
+    isSecret || inner.staysHere || others.has(OF_THIS_MACHINE) || readsElsewhere(ofPaths, directories, env.get('HOME'))
+  // The plan of a compile that misses looks at a few more paths than that of a hit, yet their runs have to get one key.
+  if (outcome.isCovered && looked !== undefined && [...others].every((input) => looked.inputs.includes(input)))
+    return { inputs: looked.inputs, staysHere: staysHere || looked.staysHere, key: outcome.looked, isSecret }
+  return { inputs, staysHere, key: keyOf(outcome.name, inputs, states), isSecret }
 }

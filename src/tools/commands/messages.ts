@@ -46,7 +46,7 @@ export type AboutCommand = Shaped<typeof isAboutCommand>
 export const isLookup = both(isAboutCommand, fields({ directories: texts, utcOffset: text }))
 export type CommandQuery = Shaped<typeof isLookup>
 
-export const isEffectKind = word('remove', 'directory', 'file', 'append', 'symlink', 'mode')
+export const isEffectKind = word('remove', 'directory', 'file', 'append', 'symlink', 'mode', 'touch')
 export const isMode = countUpTo(0o7777)
 export const isPrint = fields({
   stream: (value): value is 1 | 2 => value === 1 || value === 2,
@@ -72,10 +72,15 @@ export const isOutcome = both(
     argv: texts,
     cpuMs: amount,
     beganMs: amount,
+    umask: count,
     /** Each input with a path, followed by its state before the run. */
     inputs: texts,
+    /** Whether the last list has all of those, and they had the same states during the lookup. */
+    isCovered: flag,
     /** The files that it has opened or started itself, and has not changed. */
     read: texts,
+    /** The former contents of the texts that it has read and changed, in ASCII. */
+    edited: texts,
     /** The paths that it has tried to write or remove, and at which there was nothing before and after. */
     temporary: texts,
     effects: many(isSeenEffect),

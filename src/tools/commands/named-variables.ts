@@ -10,16 +10,22 @@ import { SESSION_VARIABLES, SHELL_VARIABLES } from './command-constants.ts'
 const alternatives = (patterns: readonly string[]) =>
   patterns.map((each) => each.replace('*', '[A-Z0-9_]{0,64}')).join('|')
 const OF_SESSION = new RegExp(`^(?:${alternatives(SESSION_VARIABLES)})$`)
-/** Linkers merge a string with another one's end, and Rust and Go put nothing between theirs. Longer names go first. */
+/** A name may begin anywhere, because linkers merge a string with another one's end. Longer names go first. */
 const IN_PROGRAM = new RegExp(alternatives(SESSION_VARIABLES.toSorted((a, b) => b.length - a.length)), 'g')
-const IN_TEXT = /\b[A-Z][A-Z0-9_]{2,80}\b|-m(?:arch|cpu|tune)=native\b/g
+const IN_TEXT = /\b[A-Z][A-Z0-9_]{2,80}\b|-m(?:arch|cpu|tune)=native\b|\bgmtime\b|\bTZ=["']?[:/]/g
 
 /** Stands among the names for an option that makes a compiler ask the processor. */
 export const NATIVE_PROCESSOR = 'native'
 
-/** Whether a variable counts only for the commands that name it. */
+/** Stands among them for a use of the calendar that opens no known file: Perl has its own `gmtime`, and TZ may name any. */
+export const CALENDAR = 'calendar'
+
 export function isSessionVariable(name: string): boolean {
   return OF_SESSION.test(name)
+}
+
+export function countsOnlyIfNamed(name: string): boolean {
+  return isSessionVariable(name) || SHELL_VARIABLES.includes(name)
 }
 
 export function isSecretName(name: string): boolean {
@@ -29,8 +35,22 @@ export function isSecretName(name: string): boolean {
 /** The variables of interest that a text names: those that count only then, and secrets. */
 export function namedInText(text: string): readonly string[] {
   const words = [...new Set(text.match(IN_TEXT))]
-  const names = words.filter((word) => isSessionVariable(word) || SHELL_VARIABLES.includes(word) || isSecretName(word))
-  return namesProcessor(words) ? [...names, NATIVE_PROCESSOR] : names
+  const names = words.filter((word) => countsOnlyIfNamed(word) || isSecretName(word))
+  const usesCalendar = words.some((word) => word === 'gmtime' || word.startsWith('TZ='))
+  return [...names, ...(namesProcessor(words) ? [NATIVE_PROCESSOR] : []), ...(usesCalendar ? [CALENDAR] : [])]
+}
+
+/** Only C ends a string with a NUL. In a program of Go or Rust, or in Python's bytecode, a name may end anywhere. */
+export function namedInProgram(text: string): readonly string[] {
+  const names: string[] = []
+  IN_PROGRAM.lastIndex = 0
+  for (let match = IN_PROGRAM.exec(text); match !== null; match = IN_PROGRAM.exec(text)) {
+    const [found] = match
+    const starts = Array.from(found, (_, at) => found.slice(0, at + 1))
+    names.push(...(text[IN_PROGRAM.lastIndex] === '\0' ? [found] : starts.filter(isSessionVariable)))
+    IN_PROGRAM.lastIndex = match.index + 1
+  }
+  return names
 }
 
 const FILES_MAX = 20_000
@@ -58,8 +78,7 @@ async function search(path: string): Promise<readonly string[]> {
     const text = `${end}${chunk}`
     isProgram ??= text.includes('\0')
     // A match would keep its whole chunk in memory.
-    for (const name of isProgram ? (text.match(IN_PROGRAM) ?? []) : namedInText(text))
-      names.add(Buffer.from(name).toString())
+    for (const name of isProgram ? namedInProgram(text) : namedInText(text)) names.add(Buffer.from(name).toString())
     end = text.slice(-OVERLAP_BYTES)
   }
   return [...names]

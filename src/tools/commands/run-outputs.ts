@@ -23,9 +23,11 @@ export interface RunOutputs {
 
 /** Reads a run's outputs. The build must not have gone on yet. */
 export async function readOutputs(
-  { effects, prints }: Outcome,
+  { effects: seen, prints }: Outcome,
   directories: readonly string[],
 ): Promise<RunOutputs | Refusal> {
+  // No rule depends on the time of the directory for temporary files.
+  const effects = seen.filter(({ kind, path }) => kind !== 'touch' || isInAny(path, directories))
   const elsewhere = effects.find(({ path }) => !isInAny(path, directories))
   if (elsewhere !== undefined) return { reason: 'writes-elsewhere', cause: elsewhere.path }
   const written = effects.filter(({ kind }) => kind === 'file' || kind === 'append')
@@ -47,7 +49,8 @@ const STEPS: Readonly<Record<SeenEffect['kind'], number>> = {
   file: 2,
   append: 2,
   symlink: 3,
-  mode: 4,
+  touch: 4,
+  mode: 5,
 }
 
 /** make compares the times of files, so those are written in their original order. */
@@ -58,13 +61,21 @@ function byOrderOfReplay(one: SeenEffect, other: SeenEffect): number {
   return (STEPS[one.kind] === STEPS.file && one.writtenMs - other.writtenMs) || outerFirst
 }
 
-/** Equal for runs that have left the same behind. */
-export async function digestOf({ effects, contents }: RunOutputs, { prints }: Outcome): Promise<Sha256Hex> {
-  const described = effects.map(async ({ kind, path, mode, target }) => {
+/** Enough to name the file in which two runs differ. */
+const FILES_NAMED_MAX = 32
+
+/** `digest` is equal for runs that have left the same behind. `files` has short digests of some outputs, each with its path. */
+export async function digestsOf(
+  { effects, contents }: RunOutputs,
+  { prints }: Outcome,
+): Promise<{ readonly digest: Sha256Hex; readonly files: readonly string[] }> {
+  const describing = effects.map(async ({ kind, path, mode, target }) => {
     const bytes = contents.get(path)
-    return JSON.stringify([path, kind, mode, target, bytes && (await checksums(bytes)).digest])
+    return [path, sha256(JSON.stringify([kind, mode, target, bytes && (await checksums(bytes)).digest]))] as const
   })
-  return sha256(JSON.stringify([(await Promise.all(described)).sort(), prints]))
+  const described = (await Promise.all(describing)).sort()
+  const files = described.slice(0, FILES_NAMED_MAX).map(([path, digest]) => `${digest.slice(0, 8)} ${path}`)
+  return { digest: sha256(JSON.stringify([described, prints])), files }
 }
 
 export function holdsYear({ texts }: RunOutputs, nowMs: number): boolean {
@@ -76,11 +87,16 @@ export function holdsYear({ texts }: RunOutputs, nowMs: number): boolean {
 /** Whether the outputs name this machine or its kernel. Every shell asks for those, so asking tells nothing. */
 export function namesMachine({ texts }: RunOutputs, { facts }: Outcome): boolean {
   const [host = ''] = facts.h.split(/[ .]/)
-  return [host, release()].some((name) => name !== '' && texts.some((text) => hasWord(text, name)))
+  const isIn = (text: Buffer, name: string) =>
+    name.length >= (text.includes(0) ? IN_BINARY_MIN_LENGTH : 1) && hasWord(text, name)
+  return [host, release()].some((name) => texts.some((text) => isIn(text, name)))
 }
 
+/** Any large object contains a shorter name by chance. */
+const IN_BINARY_MIN_LENGTH = 4
+
 function hasWord(text: Buffer, word: string): boolean {
-  const isLetter = (at: number) => /\w/.test(text.toString('latin1', Math.max(at, 0), at + 1))
+  const isLetter = (at: number) => /[a-z\d]/i.test(text.toString('latin1', Math.max(at, 0), at + 1))
   for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1))
     if (!isLetter(at - 1) && !isLetter(at + Buffer.byteLength(word))) return true
   return false

@@ -19,7 +19,7 @@ import type { ObservedRun } from './identify-run.ts'
 import { MAY_HOLD_DATE } from './inputs.ts'
 import { findEntry, periodsOf, recordResult } from './lookup.ts'
 import { ALWAYS, agreedPeriod, offsetsOf, type Period, periodAt } from './periods.ts'
-import { digestOf, type Refusal } from './run-outputs.ts'
+import { digestsOf, type Refusal } from './run-outputs.ts'
 
 // Every shell reads the clock, its process ID and random bytes, whether it uses them or not. So a run only leaves a digest of
 // its outputs. They are stored when a later run with the same inputs has given the same.
@@ -31,7 +31,7 @@ export interface IdentifiedRun extends ObservedRun, ListEntry {
   readonly key: Sha256Hex
   /** Undefined if nothing about it may leave this machine. */
   readonly sharing: Sharing | undefined
-  /** Whether an inner call has made it private, although its inputs and its build would not. */
+  /** Whether a secret or an inner call has made it private, whatever its paths and its build are. */
   readonly isMadePrivate: boolean
 }
 
@@ -39,14 +39,17 @@ export interface IdentifiedRun extends ObservedRun, ListEntry {
 export async function storeRun(components: CommandComponents, run: IdentifiedRun): Promise<Refusal> {
   const { outcome, call, key, inputs, staysHere, outputs, endedMs, sharing } = run
   const own = {
-    digest: await digestOf(outputs, outcome),
+    ...(await digestsOf(outputs, outcome)),
     beganMs: outcome.beganMs,
     endedMs,
     temporary: outcome.temporary,
   }
   const hasResult = await checkResult(components, run, own.digest)
   if (!call.options.cache && !call.options.recache) return { reason: 'cache-off' }
-  if (key !== outcome.looked) save(components, run, listAt(outcome.looked), entryResult({ inputs, staysHere }))
+  // With `--recache`, the lookup has ended at the command's name. The old list may have an input that changes in every build.
+  const list = { ...entryResult({ inputs, staysHere }), replaces: call.options.recache }
+  if (list.replaces) components.cache.overrule(listAt(outcome.looked), list, sharing ?? NOT_SHARED)
+  if (key !== outcome.looked) save(components, run, listAt(outcome.looked), list)
 
   const isDated = inputs.includes(MAY_HOLD_DATE)
   const offsets = offsetsOf(inputs, outcome.utcOffset, endedMs)
@@ -54,7 +57,9 @@ export async function storeRun(components: CommandComponents, run: IdentifiedRun
   const today = runAt(key, `${periodAt('day', endedMs, offsets).fromMs}`)
   const ofToday = isDated ? await firstRun(components, { ...run, sharing: undefined }, today, own) : own
   const first = await firstRun(components, { ...run, sharing }, runAt(key, isDated ? own.digest : ''), own)
-  if (first.digest !== own.digest || ofToday.digest !== own.digest) return { reason: 'differs' }
+  const other = [first, ofToday].find(({ digest }) => digest !== own.digest)
+  const differing = own.files.find((file) => other?.files.includes(file) === false) ?? ''
+  if (other !== undefined) return { reason: 'differs', cause: differing.slice(differing.indexOf(' ') + 1) }
   const isForced = call.options.verify || call.options.recache
   const apartMs = Math.max(own.beganMs - first.endedMs, first.beganMs - own.endedMs)
   if (apartMs < RUNS_APART_MIN_MS) return { reason: isForced ? 'cache-off' : 'first-run' }

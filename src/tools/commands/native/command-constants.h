@@ -5,6 +5,7 @@
 #ifndef COMMAND_CPU_MIN_MS
 #define COMMAND_CPU_MIN_MS 10
 #endif
+#define COMMAND_EDITED_MAX_BYTES 1048576
 #define COMMAND_FORMAT 1
 #define COMMAND_HASHED_MAX_BYTES 1073741824
 #define COMMAND_OUTPUTS_MAX_BYTES 268435456
@@ -17,6 +18,10 @@
 #define HARMLESS_KERNEL_FILES {"/dev/null", "/dev/zero", "/dev/urandom", "/dev/random", "/dev/tty", "/proc/self/fd", "/proc/self/fd/*", "/proc/self/maps", "/proc/self/auxv", "/proc/self/cgroup", "/proc/self/mountinfo", "/proc/self/mounts", "/proc/self/cmdline", "/proc/meminfo", "/proc/filesystems", "/proc/sys/vm/*", "/proc/sys/kernel/ngroups_max", "/proc/sys/crypto/*", "/sys/devices/system/*", "/sys/kernel/mm/*", "/sys/fs/cgroup/*", "/proc/cpuinfo", NULL}
 #define SESSION_VARIABLES {"TERM", "TERM_*", "COLORTERM", "LS_COLORS", "MAKE_TERM*", "TMUX*", "STY", "WINDOWID", "VTE_*", "KITTY_*", "KONSOLE_*", "GNOME_TERMINAL_*", "ALACRITTY_*", "WEZTERM_*", "WT_*", "VSCODE_*", "USER", "LOGNAME", "SSH_AUTH_SOCK", "SSH_AGENT_PID", "SSH_CONNECTION", "SSH_TTY", "XDG_SESSION_*", "XDG_SEAT", "XDG_VTNR", "DBUS_*", "DISPLAY", "WAYLAND_DISPLAY", "XAUTHORITY", "GPG_TTY", "SESSION_MANAGER", "INVOCATION_ID", "JOURNAL_STREAM", "SYSTEMD_EXEC_PID", "WSL_INTEROP", "CI_*", "GITHUB_*", "RUNNER_*", "ACTIONS_*", "GITLAB_*", "BUILDKITE_*", "CIRCLE_*", "BUILD_NUMBER", "BUILD_URL", "BUILD_TAG", "JOB_*", "AWS_*", "HG_*", NULL}
 #define SHELL_VARIABLES {"OLDPWD", "SHLVL", "HOSTNAME", "SSH_CLIENT", "MAIL", "COLUMNS", "LINES", "BUILD_ID", "MAKEFLAGS", "MFLAGS", NULL}
+#ifndef SILENT_NODE_MS
+#define SILENT_NODE_MS 60000
+#endif
+#define SILENT_NODE_NAME "node-silent"
 #define UNCACHED_GOALS {"check", "test", "install", NULL}
 #define LIVE_FILE_SYSTEMS {3393526350, 2435016766, 61791, 61267, 4076150800, 827541066, 2240043254, 16914836, 1481003842, 801189825}
 #define OVERLAY_FILE_SYSTEM 2035054128
@@ -24,6 +29,6 @@
 #define STAT_PERIOD_MAX_MS 300000
 #endif
 enum record_kind { RECORD_LIST = 1, RECORD_RESULT = 2, RECORD_UNOBSERVED = 3 };
-enum effect_kind { EFFECT_REMOVE = 1, EFFECT_DIRECTORY = 2, EFFECT_FILE = 3, EFFECT_APPEND = 4, EFFECT_SYMLINK = 5, EFFECT_MODE = 6, EFFECT_PRINT = 7 };
+enum effect_kind { EFFECT_REMOVE = 1, EFFECT_DIRECTORY = 2, EFFECT_FILE = 3, EFFECT_APPEND = 4, EFFECT_SYMLINK = 5, EFFECT_MODE = 6, EFFECT_TOUCH = 7, EFFECT_PRINT = 8 };
 
 #endif

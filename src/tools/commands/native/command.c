@@ -80,11 +80,10 @@ static void add_environment(struct sha256 *hash) {
 
 void name_command(void) {
   struct sha256 hash = begin_sha256();
-  mode_t mask = umask(0);
-  umask(mask);
+  umask(command.umask = umask(0));
   size_t count = 0;
   while (command.argv[count] != NULL) count++;
-  add_text(&hash, text("hybridgrid command %d %o %u %u %zu", COMMAND_FORMAT, mask, geteuid(), getegid(), count));
+  add_text(&hash, text("hybridgrid command %d %o %u %u %zu", COMMAND_FORMAT, command.umask, geteuid(), getegid(), count));
   add_text(&hash, command.cwd);
   add_text(&hash, command.program);
   for (size_t i = 0; i < count; i++) add_text(&hash, command.argv[i]);

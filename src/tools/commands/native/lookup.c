@@ -45,16 +45,31 @@ static struct record read_record(const struct key *key) {
   return (struct record){kind, fields};
 }
 
+/* The inputs that `command.looked` covers, in the list's sorted order. */
+struct covered {
+  const char *input, *state;
+};
+static struct bytes covered;
+
+bool is_covered(const char *input, const char *state) {
+  size_t count = covered.length / sizeof(struct covered);
+  const struct covered *found = count == 0 ? NULL : bsearch(&input, covered.at, count, sizeof *found, by_text);
+  return found != NULL && strcmp(found->state, state) == 0;
+}
+
 /* False if the state of an input cannot be found. */
 static bool follow_list(struct fields inputs) {
   struct sha256 hash = begin_sha256();
+  struct bytes listed = {0};
   add_text(&hash, command.name.hex);
   while (inputs.at < inputs.end) {
     const char *input = take_text(&inputs), *state = inputs.bad ? NULL : state_of(input);
     if (state == NULL) return false;
     add_text(&hash, input);
     add_text(&hash, state);
+    put(&listed, &(struct covered){input, state}, sizeof(struct covered));
   }
+  covered = listed;
   command.looked = end_key(&hash);
   return true;
 }
@@ -82,7 +97,8 @@ static bool fetch_record(struct record *record) {
 
 bool look_up(void) {
   const char *mode = getenv("HG_CACHE");
-  bool must_run = is_on("HG_VERIFY") || is_off(mode) || (mode != NULL && strcmp(mode, "replace") == 0);
+  if (mode != NULL && strcmp(mode, "replace") == 0) return true;
+  bool must_run = is_on("HG_VERIFY") || is_off(mode);
   struct key unobserved = derived_key(&command.name, "unobserved");
   char **list = command.lists;
   struct record record = read_record(&unobserved);
@@ -94,6 +110,7 @@ bool look_up(void) {
     record = read_record(&command.looked);
     if (record.kind == 0 && !fetch_record(&record)) return false;
     if (record.kind == RECORD_LIST) {
+      covered.length = 0;
       *list++ = text("%s", command.looked.hex);
       if (!follow_list(take_fields(&record.rest))) break;
     } else if (record.kind != RECORD_RESULT) {
@@ -104,6 +121,7 @@ bool look_up(void) {
     } else {
       /* The command would find one of its temporary files in the way, and may then do something else. */
       command.looked = derived_key(&command.looked, "in the way");
+      covered.length = 0;
     }
   }
   return true;

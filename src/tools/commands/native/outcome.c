@@ -6,8 +6,10 @@
 #include <unistd.h>
 
 #include "../../../launcher/monotonic.h"
+#include "../../../launcher/process-state.h"
 #include "../../../launcher/records/file-digests.h"
 #include "../../../launcher/text.h"
+#include "lookup.h"
 #include "path-calls.h"
 #include "reports.h"
 #include "streams.h"
@@ -34,7 +36,8 @@ void note_learned(const char *item) { put_quoted(&learned, item); }
 
 /* The lists of a report, each without its brackets. */
 struct lists {
-  struct bytes inputs, read, temporary, effects;
+  struct bytes inputs, read, edited, temporary, effects;
+  bool has_new_input;
 };
 
 static bool has_same_stamp(const struct stat *one, const struct stat *other) {
@@ -59,7 +62,9 @@ static void check_unchanged_by_others(const struct entry *entry, const struct si
 }
 
 static void add_input(struct lists *lists, char kind, const struct entry *entry, const char *state) {
-  put_quoted(&lists->inputs, text("%c%s", kind, entry->path));
+  const char *input = text("%c%s", kind, entry->path);
+  if (!is_covered(input, state)) lists->has_new_input = true;
+  put_quoted(&lists->inputs, input);
   put_quoted(&lists->inputs, state);
 }
 
@@ -77,7 +82,10 @@ static void add_inputs(struct lists *lists, struct entry *entry, const struct si
   else if (is_examined) add_input(lists, 'f', entry, entry->state);
   else add_input(lists, 'p', entry, state_of_path('p', entry->path, &entry->before));
   if (entry->listing != NULL) add_input(lists, 'n', entry, entry->listing);
-  if (entry->is_read && !entry->is_modified && has_type(after, S_IFREG)) put_quoted(&lists->read, entry->path);
+  if (!entry->is_read || !has_type(&entry->before, S_IFREG)) return;
+  if (!entry->is_rewritten && entry->appended_size < 0) put_quoted(&lists->read, entry->path);
+  else if (entry->former_text != NULL && *entry->former_text == '\0' && entry->before.stat.st_size > 0) give_up("too-large", entry->path);
+  else if (entry->former_text != NULL) put_quoted(&lists->edited, entry->former_text);
 }
 
 static void add_effect(struct lists *lists, const char *kind, const struct entry *entry, const struct sighting *after) {
@@ -103,7 +111,7 @@ static bool has_attributes(const char *path) {
 /* A hit gives an output the owner, the group and the time that any new file gets. */
 static void check_output(const struct entry *entry, const struct stat *file) {
   double written_ms = stamp_of(file).mtime_ms, changed_ms = stamp_of(file).ctime_ms;
-  bool has_own_time = S_ISREG(file->st_mode) && (written_ms > changed_ms || changed_ms - written_ms > wall_time_ms() - command.began_ms + TIMESTAMP_GRANULE_MS);
+  bool has_own_time = !S_ISLNK(file->st_mode) && (written_ms > changed_ms || changed_ms - written_ms > wall_time_ms() - command.began_ms + TIMESTAMP_GRANULE_MS);
   bool has_usual_owner = file->st_uid == geteuid() && (file->st_gid == getegid() || file->st_gid == entry->parent->now.stat.st_gid);
   bool is_plain = S_ISDIR(file->st_mode) || ((S_ISREG(file->st_mode) || S_ISLNK(file->st_mode)) && file->st_nlink == 1);
   if (has_own_time || !has_usual_owner || !is_plain || has_attributes(entry->path)) give_up("special-output", entry->path);
@@ -112,7 +120,7 @@ static void check_output(const struct entry *entry, const struct stat *file) {
 /* Within one tick of the file system's clock, only the contents show a write. */
 static bool keeps_contents(const struct entry *entry, const struct sighting *after) {
   const struct stat *before = &entry->before.stat;
-  if (entry->is_replaced || entry->before.error != 0 || !is_same_inode(before, &after->stat)) return false;
+  if (entry->is_replaced || entry->is_touched || entry->before.error != 0 || !is_same_inode(before, &after->stat)) return false;
   if (!S_ISREG(before->st_mode)) return true;
   const char *state = state_of_path('f', entry->path, after);
   bool has_same_time = stamp_of(before).mtime_ms == stamp_of(&after->stat).mtime_ms;
@@ -127,7 +135,7 @@ static void add_effects(struct lists *lists, const struct entry *entry, const st
   bool is_kept = (was_directory && is_directory) || keeps_contents(entry, after);
   bool has_same_owner = entry->before.stat.st_uid == after->stat.st_uid && entry->before.stat.st_gid == after->stat.st_gid;
   if (is_kept && (!has_same_owner || (!is_directory && after->stat.st_nlink > 1))) give_up("special-output", entry->path);
-  if (!is_kept) check_output(entry, &after->stat);
+  if (!is_kept || entry->is_touched) check_output(entry, &after->stat);
   if (is_directory && !is_kept) add_effect(lists, "directory", entry, after);
   if (is_kept ? entry->before.stat.st_mode != after->stat.st_mode : is_directory) add_effect(lists, "mode", entry, after);
   if (is_kept || is_directory) return;
@@ -149,18 +157,25 @@ void report_outcome(double cpu_ms) {
     check_unchanged_by_others(entry, &after);
     add_inputs(&lists, entry, &after);
     if (entry->is_modified) add_effects(&lists, entry, &after);
+    /* A directory may be the target of a rule. */
+    bool is_newer = entry->is_touched || entry->is_replaced || entry->has_new_names;
+    if (is_newer && has_type(&entry->before, S_IFDIR) && has_type(&after, S_IFDIR)) add_effect(&lists, "touch", entry, &(struct sighting){.link = ""});
   }
   if (!shows_calendar_use()) note_fact('d');
   struct bytes json = begin_query();
   put_texts(&json, "argv", command.argv);
-  put_plain(&json, text("\"cpuMs\":%ld,\"beganMs\":%.0f,", (long)cpu_ms, command.began_ms));
+  put_plain(&json, text("\"cpuMs\":%ld,\"beganMs\":%.0f,\"umask\":%u,", (long)cpu_ms, command.began_ms, command.umask));
+  put_plain(&json, lists.has_new_input ? "\"isCovered\":false," : "\"isCovered\":true,");
   put_items(&json, "inputs", &lists.inputs, "[]");
   put_items(&json, "read", &lists.read, "[]");
+  put_items(&json, "edited", &lists.edited, "[]");
   put_items(&json, "temporary", &lists.temporary, "[]");
   put_items(&json, "effects", &lists.effects, "[]");
   put_items(&json, "learned", &learned, "[]");
   put_items(&json, "facts", &facts, "{}");
   put_prints(&json);
   if (json.length >= LAUNCHER_FRAME_MAX_BYTES) give_up("too-large", "");
+  *make_room(&json, 1) = '\0';
+  if (!all_utf8((char *[]){(char *)json.at, NULL})) give_up("unobservable", "a name that is not UTF-8");
   ask("command-ended", &json);
 }

@@ -1,6 +1,7 @@
 #include "path-calls.h"
 
 #include <elf.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
@@ -71,7 +72,7 @@ static enum last_link last_link_of(const struct thread *thread) {
 
 static void note_read(struct entry *entry) {
   note_examined(entry);
-  if (entry != NULL && !entry->is_modified) entry->is_read = true;
+  if (entry != NULL && !entry->is_replaced) entry->is_read = true;
 }
 
 static void before_open(const struct thread *thread, struct entry *entry) {
@@ -81,7 +82,7 @@ static void before_open(const struct thread *thread, struct entry *entry) {
   if (is_special && !S_ISLNK(entry->now.stat.st_mode) && !entry->is_modified) give_up("outside-input", entry->path);
   if (entry->now.error == 0 && is_stream(&entry->now.stat)) give_up("special-output", entry->path);
   if (!opens_for_writing(flags)) note_read(entry);
-  else if ((flags & O_TRUNC) == 0) note_examined(entry);
+  else if ((flags & O_TRUNC) == 0) ((flags & O_RDWR) != 0 ? note_read : note_examined)(entry);
   if (opens_for_writing(flags)) note_target(entry);
 }
 
@@ -97,12 +98,14 @@ static void after_open(const struct thread *thread, struct entry *entry) {
   int flags = open_flags(thread);
   bool is_of_kernel = entry->is_foreign && !is_ours(entry->path);
   if (is_of_kernel) check_kernel_file(entry);
-  if (is_of_kernel && strcmp(entry->path, "/proc/cpuinfo") == 0) note_fact('h');
+  if (strcmp(entry->path, "/proc/cpuinfo") == 0) note_fact('h');
+  if (is_within(entry->path, "/sys/devices/system/cpu")) note_fact('c');
   if (!opens_for_writing(flags) || (is_of_kernel && !has_type(&entry->now, S_IFREG))) return;
   if ((flags & O_APPEND) == 0 || (flags & O_TRUNC) != 0) entry->is_rewritten = true;
   if ((flags & O_TRUNC) != 0) entry->is_replaced = true;
   /* If another command appends to the file too, it ends up larger than this one's writes explain. */
   off_t size = entry->now.error != 0 || (flags & O_TRUNC) != 0 ? 0 : entry->is_modified ? -1 : entry->now.stat.st_size;
+  if (entry->now.error != 0) entry->is_replaced = entry->parent->has_new_names = true;
   note_modified(entry);
   entry->appended_size = (flags & O_APPEND) == 0 ? -1 : size < 0 ? entry->now.stat.st_size : size;
 }
@@ -148,6 +151,8 @@ bool note_program(struct thread *thread) {
   return false;
 }
 
+static bool keeps_file(enum action action) { return action == CHANGE || action == TOUCH || action == TRUNCATE; }
+
 static void before_change(struct entry *entry) {
   note_examined(entry);
   note_target(entry);
@@ -174,20 +179,36 @@ void before_path_call(struct thread *thread) {
   /* Only an empty directory can be removed. */
   if (rule->action == LIST || rule->action == REMOVE) note_listed(entry);
   if (rule->action == CREATE || rule->action == REMOVE) note_target(entry);
-  if (rule->action == CHANGE || rule->action == TRUNCATE || rule->second_path != 0) before_change(entry);
+  if (keeps_file(rule->action) || rule->second_path != 0) before_change(entry);
   if (rule->second_path == 0) return;
-  if (entry != NULL && has_type(&entry->now, S_IFDIR)) give_up("special-output", entry->path); /* Its contents would move unseen. */
+  note_read(entry); /* It may be read under its new name. */
+  /* Only in a directory that the command has made are all files known. */
+  if (entry != NULL && has_type(&entry->now, S_IFDIR) && entry->before.error != ENOENT) give_up("special-output", entry->path);
   read_name(thread, argument(thread, rule->second_path), name);
   resolve_at(thread, rule->second_fd == 0 ? AT_FDCWD : (int)argument(thread, rule->second_fd), name, KEEP_LINK, &thread->second);
-  /* RENAME_EXCHANGE keeps the target's contents. */
-  if (rule->action == RENAME && rule->fd != 0 && (argument(thread, 5) & RENAME_EXCHANGE) != 0) note_examined(thread->second);
+  if (rule->action == RENAME && (argument(thread, rule->flags) & RENAME_EXCHANGE) != 0) give_up("special-output", name);
+  note_listed(thread->second); /* Only an empty directory can be replaced. */
   note_target(thread->second);
 }
 
 static void note_replaced(struct entry *entry) {
   note_modified(entry);
   entry->is_rewritten = entry->is_replaced = true;
+  entry->parent->has_new_names = true;
   entry->appended_size = -1;
+}
+
+/* Each entry is older than those below it, and so is moved before them. */
+static void move_contents(const struct thread *thread, struct entry *entry) {
+  if (entry == thread->first) return;
+  move_contents(thread, entry->next);
+  if (entry->now.error != 0 || !is_within(entry->path, thread->first->path)) return;
+  const struct entry *known = latest_entry();
+  struct entry *moved = resolve(thread->id, text("%s%s", thread->second->path, entry->path + strlen(thread->first->path)), KEEP_LINK);
+  if (moved != known && moved == latest_entry()) moved->before = (struct sighting){.error = ENOENT, .link = ""};
+  note_replaced(moved);
+  moved->is_target = true;
+  note_replaced(entry);
 }
 
 void after_path_call(struct thread *thread) {
@@ -199,7 +220,9 @@ void after_path_call(struct thread *thread) {
   if (entry == NULL || (entry->now.error != 0 && !entry->is_foreign && !creates && !is_unnamed)) give_up("changed", entry == NULL ? "" : entry->path);
   if (action == OPEN) after_open(thread, entry);
   if (action == CREATE || action == REMOVE || action == RENAME) note_replaced(entry);
-  if (action == CHANGE || action == TRUNCATE || action == LINK) note_modified(entry);
+  if (keeps_file(action) || action == LINK) note_modified(entry);
+  if (action == TOUCH) entry->is_touched = true;
   if (action == TRUNCATE) entry->is_rewritten = true;
   if (action == RENAME || action == LINK) note_replaced(thread->second);
+  if (action == RENAME && has_type(&thread->second->now, S_IFDIR)) move_contents(thread, latest_entry());
 }

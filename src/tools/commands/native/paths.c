@@ -1,10 +1,13 @@
 #include "paths.h"
 
+#include <ctype.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../../../launcher/text.h"
 #include "outcome.h"
@@ -94,8 +97,23 @@ void save_state(struct entry *entry) {
   if (entry->state == NULL) give_up(entry->before.stat.st_size > COMMAND_HASHED_MAX_BYTES / 2 ? "too-large" : "changed", entry->path);
 }
 
+/* NULL for a binary file. A text that is too large is empty. */
+static const char *text_of(const struct entry *entry) {
+  size_t size = (size_t)entry->before.stat.st_size, wanted = size > COMMAND_EDITED_MAX_BYTES ? BUFSIZ : size;
+  char *bytes = reallocate(NULL, wanted + 1);
+  int fd = open(entry->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+  bool is_text = read(fd, bytes, wanted) == (ssize_t)wanted && memchr(bytes, '\0', wanted) == NULL;
+  close(fd);
+  bytes[wanted < size ? 0 : size] = '\0';
+  for (char *at = bytes; is_text && *at != '\0'; at++)
+    if (!isgraph((unsigned char)*at)) *at = ' ';
+  if (!is_text) free(bytes);
+  return is_text ? bytes : NULL;
+}
+
 void note_target(struct entry *entry) {
   if (entry == NULL || entry->is_foreign) return;
+  if (!entry->is_modified && entry->is_examined && has_type(&entry->before, S_IFREG)) entry->former_text = text_of(entry);
   entry->is_target = true;
   save_state(entry);
   struct sighting seen = entry->is_modified && entry->appended_size < 0 ? entry->now : look_at(entry->path);

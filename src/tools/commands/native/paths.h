@@ -21,10 +21,14 @@ struct entry {
   bool is_target;
   /* It has done so; it has done more than append; nothing of the old file is left. */
   bool is_modified, is_rewritten, is_replaced;
+  /* The command has set its time. It has added a name to this directory, or removed one. */
+  bool is_touched, has_new_names;
   /* A compiler call has written it, and nobody has seen what was there before. */
   bool is_compiler_output;
   /* Its state as an examined input, once that is known, and the state of its listing if the command has listed it. */
   const char *state, *listing;
+  /* Its contents before the command changed it, if it was a text. */
+  const char *former_text;
   /* The size that it should have, while the command is appending to it. Otherwise negative. */
   off_t appended_size;
 };

@@ -6,16 +6,18 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
 #include "../../../launcher/crc32.h"
 #include "../../../launcher/descriptors.h"
+#include "../../../launcher/fatal.h"
 #include "../../../launcher/text.h"
 #include "reports.h"
 #include "states.h"
 
-/* All that can fail is done first, under temporary names. The command can then still run as if nothing had happened. */
+/* Files are written first under temporary names. If that fails, the command can still run as if nothing had happened. */
 
 struct effect {
   enum effect_kind kind;
@@ -71,10 +73,12 @@ static const char *nearest_directory(const char *path) {
 static bool prepare(struct effect *effect) {
   static unsigned number;
   if (effect->kind == EFFECT_PRINT) return true;
+  if (effect->kind == EFFECT_TOUCH) return access(effect->path, W_OK) == 0;
   struct sighting seen = look_at(effect->path);
   const char *directory = nearest_directory(effect->path);
   /* The command might have changed the file under its other names too, or have kept its owner. */
   if (seen.error == 0 && (seen.stat.st_uid != geteuid() || (S_ISREG(seen.stat.st_mode) && seen.stat.st_nlink > 1))) return false;
+  if (effect->kind == EFFECT_APPEND && seen.error == 0) return access(effect->path, W_OK) == 0;
   if (effect->kind != EFFECT_FILE) return access(directory, W_OK) == 0;
   const char *temporary = text("%s/.hg-%ld-%u.tmp", directory, (long)getpid(), number++);
   bool is_written = write_file(temporary, O_EXCL, effect);
@@ -91,6 +95,7 @@ static bool carry_out(struct effect *effect) {
     case EFFECT_APPEND: return write_file(effect->path, O_APPEND, effect);
     case EFFECT_SYMLINK: return (unlink(effect->path), symlink(take_text(&effect->contents), effect->path) == 0);
     case EFFECT_MODE: return chmod(effect->path, effect->mode) == 0;
+    case EFFECT_TOUCH: return utimensat(AT_FDCWD, effect->path, NULL, 0) == 0;
     case EFFECT_PRINT: return true;
     default: return false;
   }
@@ -111,11 +116,15 @@ void replay(struct fields record) {
   for (size_t i = 0; is_done && i < count; i++) is_done = prepare(&effects[i]);
   /* The node hears of the outputs before they appear, so that what is made from them inherits their privacy. */
   is_done = is_done && report_from_record(summary);
-  for (size_t i = 0; is_done && i < count; i++) is_done = carry_out(&effects[i]);
-  for (size_t i = 0; !is_done && i < count; i++)
+  size_t done = 0;
+  while (is_done && done < count && carry_out(&effects[done])) done++;
+  int error = errno;
+  for (size_t i = done; i < count; i++)
     if (effects[i].temporary != NULL) unlink(effects[i].temporary);
   sigprocmask(SIG_SETMASK, &before, NULL);
   if (!is_done) return;
+  /* The disk is full, or another program interferes. On top of some of its own effects, the command might go wrong unnoticed. */
+  if (done < count) fatal(1, NULL, "cannot write %s: %s", effects[done].path, strerror(error));
 
   for (size_t i = 0; i < count; i++)
     if (effects[i].kind == EFFECT_PRINT && !write_contents((int)effects[i].mode, &effects[i])) _exit(1);

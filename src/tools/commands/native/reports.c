@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "../../../launcher/agent-socket.h"
+#include "../../../launcher/monotonic.h"
 #include "../../../launcher/received.h"
 #include "../../../launcher/records/node-state.h"
 #include "../../../launcher/text.h"
@@ -75,10 +76,18 @@ static const char *whole_text(struct bytes *json) {
   return (const char *)json->at;
 }
 
+static bool was_silent(void) {
+  struct stat mark;
+  double age_ms = stat(in_state_directory(SILENT_NODE_NAME), &mark) < 0 ? -1 : wall_time_ms() - 1000.0 * (double)mark.st_mtime;
+  return age_ms >= 0 && age_ms < SILENT_NODE_MS;
+}
+
 const char *ask(const char *query, struct bytes *json) {
   struct bytes frame = {0};
   uint8_t type;
   struct fields fields;
+  int64_t began_ms = now_ms();
+  if (was_silent()) return NULL;
   begin_frame(&frame, QUERY);
   put_string(&frame, query);
   put_string(&frame, whole_text(json));
@@ -87,6 +96,8 @@ const char *ask(const char *query, struct bytes *json) {
   const char *answer = is_answered ? take_string(&fields) : NULL;
   disconnect_agent();
   discard_received();
+  if (answer == NULL && now_ms() - began_ms >= LAUNCHER_SILENCE_MS)
+    close(open(in_state_directory(SILENT_NODE_NAME), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   return answer;
 }
 

@@ -6,8 +6,8 @@
 
 enum action {
   HARMLESS = 1,
-  /* With a path. FIND learns only what kind of thing is there, and CHANGE keeps the contents. */
-  FIND, EXAMINE, OPEN, EXECUTE, CREATE, REMOVE, CHANGE, TRUNCATE, RENAME, LINK, LIST,
+  /* With a path. FIND learns only what kind of thing is there, and CHANGE and TOUCH keep the contents. */
+  FIND, EXAMINE, OPEN, EXECUTE, CREATE, REMOVE, CHANGE, TOUCH, TRUNCATE, RENAME, LINK, LIST,
   /* With descriptors. */
   READ, MAP, WRITE_BYTES, WRITE_PARTS, WRITE_AT, TRANSFER, CONTROL_DEVICE, CONTROL_FILE,
   /* Others. */
@@ -21,7 +21,7 @@ struct rule {
   enum action action;
   /* Without a path, the call is about the descriptor itself. */
   position fd, path;
-  /* Those of `open`, or else AT_SYMLINK_NOFOLLOW. */
+  /* Those of `open` or `renameat2`, or else AT_ flags. */
   position flags;
   enum last_link last;
   /* The target of a rename, a link or a transfer. */

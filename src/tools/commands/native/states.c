@@ -31,6 +31,11 @@ struct sighting look_at(const char *path) {
 
 bool has_type(const struct sighting *seen, mode_t type) { return seen->error == 0 && (seen->stat.st_mode & S_IFMT) == type; }
 
+bool is_like_new_file(const struct sighting *seen) {
+  mode_t mode = seen->stat.st_mode & 07777;
+  return has_type(seen, S_IFREG) && seen->stat.st_nlink == 1 && (mode == (0666 & ~command.umask) || mode == (0777 & ~command.umask));
+}
+
 enum file_system { LIVE, MIXED, UNKNOWN };
 
 /* Mirrors `fileSystemKind` in src/base/files/file-systems.ts. */
@@ -64,7 +69,7 @@ static const char *contents_of(const char *path, const struct stat *file) {
 
 const char *state_of_path(char kind, const char *path, const struct sighting *seen) {
   mode_t mode = seen->stat.st_mode;
-  if (kind == 'r') return seen->error == ENOENT || (has_type(seen, S_IFREG) && seen->stat.st_nlink == 1) ? "yes" : "no";
+  if (kind == 'r') return seen->error == ENOENT || is_like_new_file(seen) ? "yes" : "no";
   if (seen->error != 0) return seen->error == ENOENT ? "-" : text("error %d", seen->error);
   if (S_ISLNK(mode)) return text("link %s", seen->link);
   if (S_ISDIR(mode) && kind == 'p') return "directory";
@@ -110,7 +115,8 @@ static const char *state_of_streams(void) {
 
 static const char *state_of_cores(void) {
   cpu_set_t cores;
-  return text("%d", sched_getaffinity(0, sizeof cores, &cores) < 0 ? 0 : CPU_COUNT(&cores));
+  int usable = sched_getaffinity(0, sizeof cores, &cores) < 0 ? 0 : CPU_COUNT(&cores);
+  return text("%d %s", usable, system_text("/sys/devices/system/cpu/online"));
 }
 
 /* After a restart, the processor and the kernel may be others. */

@@ -21,6 +21,9 @@ struct sighting look_at(const char *path);
 /* Whether there is something of this type, such as S_IFDIR. */
 bool has_type(const struct sighting *seen, mode_t type);
 
+/* Whether there is a regular file with one name and the usual mode, so that overwriting it is as good as creating it. */
+bool is_like_new_file(const struct sighting *seen);
+
 /* The state of an input of the kind `p`, `r` or `f`. NULL if its file has changed since, or is too large. */
 const char *state_of_path(char kind, const char *path, const struct sighting *seen);
 

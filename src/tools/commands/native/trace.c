@@ -9,6 +9,7 @@
 #include <sys/ptrace.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
+#include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -106,12 +107,30 @@ static void handle_exec(struct thread *thread) {
     ptrace(PTRACE_SETOPTIONS, thread->id, NULL, (void *)(OWN_OPTIONS | (thread->is_launcher ? 0 : CHILD_OPTIONS)));
 }
 
+/*
+ * The kernel discards an ignored signal at once, unless there is a tracer. Then it makes `epoll_wait` and `sigtimedwait` fail.
+ * Only x86-64 decides late enough whether to restart a call.
+ */
+static void restart_unless_handled(const struct thread *thread) {
+#ifdef __x86_64__
+  enum { ERESTARTNOHAND = 514 };
+  struct user_regs_struct registers;
+  if (ptrace(PTRACE_GETREGS, thread->id, NULL, &registers) < 0 || registers.rax != (unsigned long long)-EINTR) return;
+  unsigned long long call = registers.orig_rax;
+  registers.rax = (unsigned long long)-ERESTARTNOHAND;
+  if (call == SYS_epoll_wait || call == SYS_epoll_pwait || call == SYS_rt_sigtimedwait) ptrace(PTRACE_SETREGS, thread->id, NULL, &registers);
+#else
+  (void)thread;
+#endif
+}
+
 static void handle_stop(struct thread *thread, int status) {
   int event = status >> 8, signal = status & 0xff;
   bool is_call = signal == (SIGTRAP | 0x80);
   if (is_call) handle_call(thread);
   else if (event == PTRACE_EVENT_EXEC) handle_exec(thread);
   else if (event != 0 && event != PTRACE_EVENT_STOP) started++;
+  else if (event == 0) restart_unless_handled(thread);
   if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) ptrace(PTRACE_LISTEN, thread->id, NULL, NULL);
   else ptrace(PTRACE_SYSCALL, thread->id, NULL, (void *)(long)(is_call || event != 0 ? 0 : signal));
 }
@@ -140,8 +159,11 @@ static void report_verdict(void) {
   if (verdict->reason[0] != '\0') report_run(verdict->reason, verdict->cause, verdict->cpu_ms < 0 ? cpu_ms_of(&usage) : verdict->cpu_ms);
 }
 
+/* make passes a signal on to its commands. ninja and the terminal send theirs to the whole process group. */
+static bool is_from_make(const siginfo_t *received) { return received->si_pid == getppid() && getpgrp() != getpid(); }
+
 void observe(void) {
-  static const struct supervision SUPERVISION = {COMMAND_TRACER_NAME, attach, follow, report_verdict};
+  static const struct supervision SUPERVISION = {COMMAND_TRACER_NAME, attach, follow, report_verdict, is_from_make};
   verdict = mmap(NULL, sizeof *verdict, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (verdict == MAP_FAILED || !CAN_OBSERVE) return;
   verdict->cpu_ms = -1;
