@@ -16,6 +16,7 @@ const FEATURES = [
   '+each-compile', // make runs outside, and has hgbuild and all later links in `CC`.
   '+parallel',
   '+primed', // A build without the links comes first, so that launchers could repeat its hits.
+  '+commands', // With `--cache-commands`, and recipes that are slow enough for it. No seed draws this.
 ] as const
 export type Feature = (typeof FEATURES)[number]
 
@@ -99,6 +100,12 @@ export function compilerOf(chain: Chain): Compiler {
 
 export function hasFeature(chain: Chain, feature: Feature): boolean {
   return chain.includes(feature)
+}
+
+/** Whether its third build should find the generator in the cache. That command has no link of its own. */
+export function shouldCacheCommands(chain: Chain): boolean {
+  const above = [...linksBefore(chain, 'hgbuild'), ...linksBefore(chain, 'make')]
+  return hasFeature(chain, '+commands') && !hasFeature(chain, '+each-compile') && above.length === 0
 }
 
 /** Whether its first build should use the worker, and its second the cache. */

@@ -1,8 +1,10 @@
+import type { BuildCommands } from '../../src/status/command-listing.ts'
 import { linesOf, unlikeLines } from '../builds/unlike-lines.ts'
 import { snapshotDifferences } from '../integration/oracle/folder-snapshot.ts'
 import { flushNodes } from '../lab/nodes.ts'
+import { lastBuild, runsAreApart } from '../lab/other-commands.ts'
 import { fewest } from '../random-projects/shrink.ts'
-import { type Chain, hasFeature, shouldGetHelp, withoutLinks } from './chain.ts'
+import { type Chain, hasFeature, shouldCacheCommands, shouldGetHelp, withoutLinks } from './chain.ts'
 import type { Container } from './container.ts'
 import { type Outcome, runChain } from './run-chain.ts'
 
@@ -18,6 +20,8 @@ export interface Verdict {
   readonly differences: readonly Difference[]
   /** Whether the cold build used the worker, and the next one the cache. */
   readonly help: { readonly remote: boolean; readonly cached: boolean }
+  /** Of the third build with `+commands`. */
+  readonly commands?: BuildCommands | undefined
 }
 
 const LINES_SHOWN = 6
@@ -25,7 +29,7 @@ const SHRINK_MAX_MS = 300_000
 
 let lastSalt = 0
 
-/** Builds a new project plainly, and under hgbuild with a cold and then a warm cache. */
+/** Builds a new project plainly, and under hgbuild with a cold and then a warm cache. `+commands` adds a third such build. */
 export async function judge(container: Container, chain: Chain): Promise<Verdict> {
   lastSalt += 1
   const salt = lastSalt
@@ -43,12 +47,22 @@ export async function judge(container: Container, chain: Chain): Promise<Verdict
   const remote = cold.remote > 0
   const ofCold = await compare(primed ? 'primed' : 'cold', cold)
   if (ofCold.length > 0) return { plain, differences: ofCold, help: { remote, cached: false } }
+  if (hasFeature(chain, '+commands')) await runsAreApart()
   const warm = await run('hgbuild')
   const help = { remote, cached: warm.cached > 0 }
   const isHelpMissing = shouldGetHelp(chain) && !failsByItself(plain) && !((remote || primed) && help.cached)
   const places = ({ remote, cached, reasons }: Outcome) => `${remote} on the worker, ${cached} cached (${reasons})`
   const missing = { what: 'help', how: `is missing: ${places(cold)}, then ${places(warm)}` }
-  return { plain, differences: [...(await compare('warm', warm)), ...(isHelpMissing ? [missing] : [])], help }
+  const differences = [...(await compare('warm', warm)), ...(isHelpMissing ? [missing] : [])]
+  if (differences.length > 0 || !hasFeature(chain, '+commands')) return { plain, differences, help }
+  const before = await lastBuild(container.client)
+  const third = await run('hgbuild')
+  const last = await lastBuild(container.client)
+  // A build without a node leaves an earlier one as the last.
+  const commands = last?.build.id === before?.build.id ? undefined : last?.commands
+  const noHit = { what: 'help', how: `is missing for commands: ${JSON.stringify(commands)}` }
+  const isHitMissing = shouldCacheCommands(chain) && !commands?.cached
+  return { plain, differences: [...(await compare('third', third)), ...(isHitMissing ? [noHit] : [])], help, commands }
 }
 
 /** Leaves results and call records of the same compiles, made without the chain's links. */

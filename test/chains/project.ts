@@ -1,3 +1,4 @@
+import { BUSY_LOOP } from '../lab/other-commands.ts'
 import { type Chain, compilerOf, hasFeature } from './chain.ts'
 
 /**
@@ -21,7 +22,7 @@ export function projectFiles(chain: Chain, salt: number, prefix: readonly string
       'extern "C" int twice(int value) { return sum(value, value) + SALT; }\n',
     ].join('\n'),
     'project/extra.c': `#include "salt.h"\nint extra(void) { return SALT${hasFeature(chain, '+failing') ? ' +' : ''}; }\n`,
-    'project/Makefile': makefile(chain, prefix),
+    'project/Makefile': makefile(chain, salt, prefix),
   }
 }
 
@@ -38,24 +39,27 @@ function extraOptions(chain: Chain): readonly string[] {
   ]
 }
 
-function makefile(chain: Chain, prefix: readonly string[]): string {
+function makefile(chain: Chain, salt: number, prefix: readonly string[]): string {
   const { c, cxx } = compilerOf(chain)
   const links = prefix.map(quoted)
+  // With the salt in its text, a command is observed even if that of an earlier chain could not be cached.
+  const slow = hasFeature(chain, '+commands') ? `: ${salt}; ${BUSY_LOOP.replaceAll('$', () => '$$')}; ` : ''
+  const generator = `main.o: generated.h\ngenerated.h: salt.h\n\t${slow}read line <salt.h; echo "$$line" >$@\n`
   return `.SILENT:
 CC = ${[...links, c].join(' ')}
 CXX = ${[...links, cxx].join(' ')}
 FLAGS = -O1 -Wall -MMD -I@/build/sdk
 
 app: main.o twice.o${hasExtraSource(chain) ? ' extra.o' : ''}
-\t$(CC) -o app $^
+\t${slow}$(CC) -o app $^
 \techo linked
 main.o: main.c
-\t$(CC) $(FLAGS) -c main.c
+\t${slow}$(CC) $(FLAGS) -c main.c
 twice.o: twice.cpp
 \t$(CXX) $(FLAGS) -c twice.cpp
 extra.o: extra.c
-\t$(CC) $(FLAGS) ${extraOptions(chain).join(' ')} -c extra.c${hasFeature(chain, '+listing') ? ' 2>&1' : ''}
-`
+\t${slow}$(CC) $(FLAGS) ${extraOptions(chain).join(' ')} -c extra.c${hasFeature(chain, '+listing') ? ' 2>&1' : ''}
+${slow && generator}`
 }
 
 function quoted(word: string): string {

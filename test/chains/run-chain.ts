@@ -1,4 +1,15 @@
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { isStats, type Stats } from '../../src/status/job-listing.ts'
 import { linesOf } from '../builds/unlike-lines.ts'
@@ -44,9 +55,11 @@ export async function runChain(
 ): Promise<Outcome> {
   const { shared, client } = container
   const withPaths = (text: string) => text.replaceAll('@/', `${shared}/`)
-  const middle = [...(way === 'hgbuild' ? [join(BIN, 'hgbuild'), '--quiet'] : []), ...wordsBefore(chain, 'make')]
+  const hgbuild = [join(BIN, 'hgbuild'), '--quiet', ...(hasFeature(chain, '+commands') ? ['--cache-commands'] : [])]
+  const middle = [...(way === 'hgbuild' ? hgbuild : []), ...wordsBefore(chain, 'make')]
   const [beforeMake, inRecipes] = hasFeature(chain, '+each-compile') ? [[], middle] : [middle, []]
   writeProject(shared, projectFiles(chain, salt, [...inRecipes, ...wordsBefore(chain, 'compiler')]), withPaths)
+  if (hasFeature(chain, '+commands') && !hasFeature(chain, '+parallel')) recordRunsInProject(shared)
   const command = [
     ...wordsBefore(chain, 'hgbuild'),
     ...beforeMake,
@@ -111,6 +124,12 @@ function writeProject(
   }
   writeFileSync(join(shared, 'records/runs'), '')
   chmodSync(join(shared, 'records/runs'), 0o666)
+}
+
+/** A command that writes elsewhere is never cached. Now a hit has to append the lines of the programs that it stands for. */
+function recordRunsInProject(shared: string): void {
+  renameSync(join(shared, 'records/runs'), join(shared, 'build/project/runs'))
+  symlinkSync('../build/project/runs', join(shared, 'records/runs'))
 }
 
 /** gcc's temporary files have other names in each plain build too. */

@@ -1,17 +1,19 @@
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
+import { commandCounts } from '../../src/status/command-listing.ts'
 import { installChainTools } from '../setup/chain-tools.ts'
 import { type Chain, drawChain, parseChain } from './chain.ts'
 import { type Container, containerMissing, openContainer } from './container.ts'
 import { describeFailure, failsByItself, judge, listed, type Verdict } from './judge.ts'
 
-const HELP = `Usage: npm run test:chains -- [--seeds N] [--seed FIRST] [--chain NAMES]... [--jobs N] [--no-shrink]
+const HELP = `Usage: npm run test:chains -- [--seeds N] [--seed FIRST] [--chain NAMES]... [--commands] [--jobs N] [--no-shrink]
 
 Builds a small project behind random chains of programs, with and without hgbuild, and prints the differences.
 
   --seeds      how many chains to draw (default: 100)
   --seed       the first seed (default: 0)
   --chain      runs this chain instead, such as 'strace hgbuild sudo make go clang +failing'
+  --commands   adds the feature +commands to each drawn chain
   --jobs       how many chains run at a time, each with its own nodes (default: one for each core)
   --no-shrink  does not shorten the chains that differ
 
@@ -30,6 +32,7 @@ async function main(): Promise<number> {
       seeds: { type: 'string', default: '100' },
       seed: { type: 'string', default: '0' },
       chain: { type: 'string', multiple: true },
+      commands: { type: 'boolean', default: false },
       jobs: { type: 'string', default: `${availableParallelism()}` },
       shrink: { type: 'boolean', default: true },
       help: { type: 'boolean', default: false },
@@ -49,7 +52,10 @@ async function main(): Promise<number> {
   const seeds = Array.from({ length: Number(values.seeds) }, (_, at) => Number(values.seed) + at)
   const tasks: Task[] =
     values.chain?.map((text, at) => ({ title: `chain ${at + 1}`, chain: parseChain(text) ?? [] })) ??
-    seeds.map((seed) => ({ title: `seed ${seed}`, chain: drawChain(seed) }))
+    seeds.map((seed) => ({
+      title: `seed ${seed}`,
+      chain: [...drawChain(seed), ...(values.commands ? ['+commands'] : [])],
+    }))
   let isInterrupted = false
   // The containers are to be closed, too.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
@@ -75,8 +81,9 @@ async function main(): Promise<number> {
 
 async function runTask(container: Container, task: Task, options: { readonly shrink: boolean }): Promise<Verdict> {
   const verdict = await judge(container, task.chain)
-  const { plain, differences, help } = verdict
+  const { plain, differences, help, commands } = verdict
   const helpers = Object.entries(help).flatMap(([name, wasUsed]) => (wasUsed ? [name] : []))
+  if (commands?.count) helpers.push(commandCounts(commands))
   const note = failsByItself(plain) ? `fails without hgbuild too: ${plain.stderr.split('\n')[0]}` : helpers.join(', ')
   const line = `${task.title}: ${task.chain.join(' ')} [${note || 'no help'}]`
   if (differences.length === 0) console.log(`same    ${line}`)
