@@ -46,5 +46,6 @@ function alter(path: string, bytes: Buffer): Buffer | string | undefined {
   }
   if (isElf && statSync(path).mode & 0o100) return `${UNEXPECTED}exec ${copy()} "$@"\n`
   if (bytes.includes(0)) return undefined
+  if (/\.(?:sh|conf)$/.test(path)) return `${bytes}\n${UNEXPECTED}`
   return `${bytes}\n${path.endsWith('.rs') ? 'pub fn altered() {}' : '#warning altered'}\n`
 }

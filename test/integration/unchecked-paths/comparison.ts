@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { isDeepStrictEqual } from 'node:util'
 import { filesSettle } from '../../lab/file-time.ts'
+import { runsAreApart } from '../../lab/other-commands.ts'
 import { type Change, describeChange, withChange } from './change.ts'
 import type { Baseline } from './find-change.ts'
 import type { Outcome, Project } from './project.ts'
@@ -42,6 +43,7 @@ export class Comparison {
     let waiting = new Set(all)
     for (let attempt = 0; waiting.size > 0; attempt += 1) {
       if (attempt > 0) await Promise.all(Object.values(this.#nodes).map((node) => node.flush()))
+      if (attempt > 0 && calls.some(({ project }) => project.subject.commands)) await runsAreApart()
       for (const each of waiting) {
         const { project, outcome, name, node } = each
         const when = `${name} node, after undoing ${this.#lastChange}`

@@ -18,7 +18,7 @@ import { type Baseline, findChange, hasEffect } from './find-change.ts'
 import { renewChangeTimes } from './overlay.ts'
 import { ENVIRONMENT, Project } from './project.ts'
 import { CHECKS, CHECKS_OF_KEY, type Check, recordedChecks } from './recorded-checks.ts'
-import { SUBJECTS } from './subjects.ts'
+import { hasCallRecord, SUBJECTS } from './subjects.ts'
 import { TestedNode } from './tested-node.ts'
 
 export interface SearchInit {
@@ -85,7 +85,7 @@ async function firstCalls(): Promise<readonly Call[]> {
     const { subject, cwd } = baseline.project
     return {
       ...baseline,
-      checkOf: subject.isServedByNode ? () => undefined : recordedChecks(nodes.restarted.home, cwd),
+      checkOf: hasCallRecord(subject) ? recordedChecks(nodes.restarted.home, cwd) : () => undefined,
     }
   })
 }
@@ -107,7 +107,7 @@ async function changeCoveredPaths(calls: readonly Call[]): Promise<void> {
       break
     }
   }
-  if (calls.every(({ project }) => project.subject.isServedByNode)) return
+  if (!calls.some(({ project }) => hasCallRecord(project.subject))) return
   assert(tried.includes('contents') && tried.some((check) => check.startsWith('absent')), `only ${tried} were tried`)
 }
 

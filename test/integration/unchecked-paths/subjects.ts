@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { BUSY_LOOP } from '../../lab/other-commands.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
 import { RUST_BIN } from '../../setup/rust-toolchain.ts'
 
@@ -14,8 +15,14 @@ export interface Subject {
   readonly normalize?: string
   /** Such a call has no record. */
   readonly isServedByNode?: true
+  /** It is a build with this many commands, and gets `--cache-commands`. */
+  readonly commands?: number
   /** Why it cannot run here. */
   readonly skip?: string | false
+}
+
+export function hasCallRecord({ isServedByNode, commands }: Subject): boolean {
+  return !isServedByNode && commands === undefined
 }
 
 const MAIN = '#include <stddef.h>\n#include <own.h>\nint main(void) { return OWN; }\n'
@@ -33,6 +40,27 @@ export const FILES: Readonly<Record<string, string>> = {
   'a.cu': '#include <own.h>\n__global__ void kernel(int *to) { *to = OWN; }\n',
   'a.rs': 'pub mod own;\npub fn main() { println!("{}", own::OWN); }\n',
   'own.rs': 'pub const OWN: u32 = 1;\n',
+  Makefile:
+    'all:\n\t./generate.sh >out/table.h\n\t./wrap.sh gcc -Imissing -Ifirst -Isecond -include out/table.h -c a.c\n',
+  'parts/1.txt': '#define ONE one\n',
+  'linked.txt': '#define LINKED one\n',
+  'wrap.conf': 'pic=-fPIC\n',
+  'generate.sh': `#!/bin/sh
+${BUSY_LOOP}
+sed s/one/1/ parts/* link.txt
+if [ -f local.txt ]; then cat local.txt; fi
+if [ -e switch.txt ]; then echo '#define SWITCH'; fi
+`,
+  // Like libtool, it compiles twice and describes the objects.
+  'wrap.sh': `#!/bin/sh -e
+${BUSY_LOOP}
+. ./wrap.conf
+echo "wrap: $* $pic"
+"$@" $pic -MD -MF out/a.tmp -o out/pic.o
+"$@" -o out/a.o >/dev/null 2>&1
+mv out/a.tmp out/a.d
+echo 'objects="a.o pic.o"' >out/a.lo
+`,
 }
 
 const INCLUDES = '-Imissing -Ifirst -Isecond'
@@ -58,6 +86,12 @@ export const SUBJECTS: readonly Subject[] = [
     command: `${NVCC} ${INCLUDES} -c a.cu -o out/a.o`,
     normalize: 'strip --strip-unneeded out/a.o',
     skip: cudaMissing(),
+  },
+  {
+    name: 'commands',
+    prepare: 'chmod +x *.sh; ln -s linked.txt link.txt; touch switch.txt',
+    command: 'make -rs',
+    commands: 2,
   },
 ]
 

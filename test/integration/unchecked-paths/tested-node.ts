@@ -4,6 +4,7 @@ import { setTimeout } from 'node:timers/promises'
 import { isJobList, isStats } from '../../../src/status/job-listing.ts'
 import { mustRun, type Running, startCommand } from '../../lab/command.ts'
 import { askNode, flushNodes, nodeListens } from '../../lab/nodes.ts'
+import { lastBuild } from '../../lab/other-commands.ts'
 import { ENVIRONMENT, type Outcome, type Project } from './project.ts'
 
 /** `HG_TESTED_BIN` names the `bin` directory of another version. */
@@ -59,7 +60,11 @@ export class TestedNode {
 
   async serve(project: Project): Promise<Served> {
     const before = await askNode(this.home, 'stats', isStats)
-    const outcome = await project.run([join(BIN, 'hgbuild'), '--quiet'], { HG_HOME: this.home, HG_MDNS: 'off' })
+    const { commands } = project.subject
+    const hgbuild = [join(BIN, 'hgbuild'), '--quiet', ...(commands ? ['--cache-commands'] : [])]
+    const outcome = await project.run(hgbuild, { HG_HOME: this.home, HG_MDNS: 'off' })
+    if (commands)
+      return { outcome, by: (await lastBuild(this.home))?.commands?.cached === commands ? 'launcher' : 'compiler' }
     const after = await askNode(this.home, 'stats', isStats)
     // A link or a call of nvcc that misses may still have hits among its steps.
     const calls = after.calls - before.calls
@@ -72,6 +77,7 @@ export class TestedNode {
     const jobs = await askNode(this.home, 'jobs', isJobList)
     const log = await mustRun([join(BIN, 'hg'), 'node', 'logs'], { env: this.#env })
     const { notRepeated } = await askNode(this.home, 'stats', isStats)
-    return `${JSON.stringify({ job: jobs.at(-1), notRepeated })}\n${log.slice(-1_500)}`
+    const commands = (await lastBuild(this.home).catch(() => undefined))?.commands // Older versions lack this query.
+    return `${JSON.stringify({ job: jobs.at(-1), notRepeated, commands })}\n${log.slice(-1_500)}`
   }
 }
