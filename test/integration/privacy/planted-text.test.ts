@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
-import { ifThere } from '../../../src/base/files/if-there.ts'
 import { agentOf } from '../../../src/cli/agent-client.ts'
 import { MARKER_NAME } from '../../../src/execution/privacy/marker.ts'
 import { isJobList } from '../../../src/status/job-listing.ts'
@@ -12,7 +11,7 @@ import { flushNodes, nodesReady, toolchainsFetched } from '../../lab/nodes.ts'
 import { startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { RUST_PATH, skip, Workspace } from '../rust/workspace.ts'
 import { undo } from '../undo.ts'
-import { plantedIn } from './planted-text.ts'
+import { filesBelow, plantedIn } from './planted-text.ts'
 import { startRecordingStorage } from './recording-storage.ts'
 
 const KINDS = [
@@ -141,10 +140,7 @@ test('no text of a private input reaches a peer, a bucket or an export', { skip 
   const receivers = {
     bucket: () => storage.bodies,
     export: () => [readFileSync(join(first.cwd, 'exported'))],
-    peer: () =>
-      readdirSync(worker.status.home, { recursive: true, withFileTypes: true })
-        .filter((entry) => entry.isFile())
-        .flatMap(({ parentPath, name }) => ifThere(() => readFileSync(join(parentPath, name))) ?? []),
+    peer: () => filesBelow(worker.status.home),
   }
   await flushNodes(client, worker)
   const expected = KINDS.map((kind) => `OPEN_${kind}_`).sort()
