@@ -5,6 +5,7 @@ import type { DisturbedNode } from './disturbed-node.ts'
 
 export interface Scene {
   readonly launcherPid: number
+  readonly tracerPid: number | undefined
   readonly buildPid: number
   /** The client, or its worker. */
   readonly node: DisturbedNode

@@ -3,12 +3,14 @@ import { execFileSync } from 'node:child_process'
 import { globSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { sha256 } from '../../../src/base/data/digest.ts'
+import { ifThere } from '../../../src/base/files/if-there.ts'
+import { linesOf } from '../../builds/unlike-lines.ts'
 import { startCommand } from '../../lab/command.ts'
 import type { Project } from './projects.ts'
 
 /** These builds take less than a second, so one that takes this long hangs. */
 const BUILD_MAX_MS = 60_000
-const OUTPUTS = ['out/*.{o,d,so}', 'out/release/deps/{*.rlib,*.rmeta,*.d}', 'out/release/top']
+const OUTPUTS = ['out/*.{o,d,so,txt}', 'out/release/deps/{*.rlib,*.rmeta,*.d}', 'out/release/top']
 
 /** A project on the disk. */
 export class ProjectFolder {
@@ -25,6 +27,11 @@ export class ProjectFolder {
 
   shell(script: string): void {
     execFileSync('sh', ['-ec', script], { cwd: this.#cwd, env: this.#env })
+  }
+
+  /** Empty if the file is missing. */
+  lines(name: string): readonly string[] {
+    return linesOf(ifThere(() => readFileSync(join(this.#cwd, name), 'utf8')) ?? '')
   }
 
   write(version: number): void {

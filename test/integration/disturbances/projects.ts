@@ -1,4 +1,5 @@
 import type { TOOLS } from '../../../src/tools/registry.ts'
+import { BUSY_LOOP } from '../../lab/other-commands.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
 
 /** A small build whose result depends on `board/INPUT`. `board` is a link to `one`, and `two` has another version of the input. */
@@ -33,6 +34,24 @@ function crate(name: string, root: string, body: string): Project {
     head -c 4M /dev/zero > data; echo 'fn _size() -> usize { include_bytes!("data").len() }' >> top.rs`
   const command = 'cargo build -q --release --target-dir out'
   return { name, input: 'mod.rs', setup, command, call: /^top\.rs$/, isDistributable: root === '[lib]' }
+}
+
+/**
+ * A generator, and a script that reads the input before, in and after a compile. Each run adds a line to `runs.txt`, and so does a
+ * hit. `$N` is among their arguments, so what a node has learned about one version does not affect the next.
+ */
+export const COMMANDS: Project = {
+  name: 'commands',
+  input: 'value.h',
+  setup: `${HEADERS}
+    printf '#include "value.h"\nint a(void) { return VALUE + %s; }\n' $N > a.c
+    begin='echo $0 >>out/runs.txt; ${BUSY_LOOP}; input=board/value.h; [ ! -f first/value.h ] || input=first/value.h'
+    echo "$begin"'; cat $input >out/table.txt; cat a.c $input a.c >>out/table.txt; echo generated' > generate
+    echo "$begin"'; cat $input >out/a.txt; gcc -Ifirst -Iboard -c a.c -o out/a.o; cat $input >>out/a.txt; echo wrapped >&2' > wrap
+    printf 'all:\n\tsh -e generate %s\n\tsh -e wrap %s\n' $N $N > Makefile`,
+  command: 'make -s',
+  call: /^a\./,
+  isDistributable: true,
 }
 
 /** A tool in the registry is disturbed like all others, and does not pass the type check until it has a project here. */

@@ -8,6 +8,8 @@ import { FRAME_HEAD_BYTES, FrameSplitter } from '../../../src/protocols/launcher
 export interface Step {
   readonly type: string
   readonly launcherPid: number
+  /** The tracer of the command that the call is part of. */
+  readonly tracerPid: number | undefined
   /** Passes the message on. Otherwise that happens when the listener has resolved. */
   forward(): void
 }
@@ -16,7 +18,7 @@ export interface RelayInit {
   /** Where it listens. Launchers get this as `HG_SOCKET_DIR`. */
   readonly folder: string
   readonly stateDirectory: string
-  /** Only the steps of calls with such an argument are reported. */
+  /** Only the steps of calls with such an argument are reported, and the queries of `--cache-commands` by their names. */
   readonly call: RegExp
   readonly onStep: (step: Step) => Promise<void>
 }
@@ -26,6 +28,7 @@ export async function startRelay({ folder, stateDirectory, call, onStep }: Relay
   const server = createServer({ allowHalfOpen: true }, (launcher) => {
     const agent = connect({ path: agentAddress(stateDirectory), allowHalfOpen: true })
     let launcherPid = 0
+    let tracerPid: number | undefined
     const pass = (from: Socket, to: Socket, decode: typeof decodeFromLauncher | typeof decodeToLauncher) => {
       const splitter = new FrameSplitter()
       let queue = Promise.resolve()
@@ -33,11 +36,16 @@ export async function startRelay({ folder, stateDirectory, call, onStep }: Relay
         const message = decode(frame)
         if (message.type === 'hello' && message.args.some((arg) => call.test(arg)))
           launcherPid = Number(/HG_LAUNCHER_PID=(\d+)/.exec(frame.toString())?.[1] ?? 0)
+        if (message.type === 'hello')
+          tracerPid = Number(/HG_COMMAND_TRACER=(\d+)/.exec(frame.toString())?.[1]) || undefined
         const head = Buffer.alloc(FRAME_HEAD_BYTES)
         head.writeUInt32LE(frame.length)
         const unsent = [head, frame]
         const forward = () => void to.write(Buffer.concat(unsent.splice(0)))
-        if (launcherPid > 0 && message.type !== 'keepalive') await onStep({ type: message.type, launcherPid, forward })
+        const step = { launcherPid, tracerPid, forward }
+        if (launcherPid > 0 && message.type !== 'keepalive') await onStep({ ...step, type: message.type })
+        if (message.type === 'query' && message.name.startsWith('command-'))
+          await onStep({ ...step, type: message.name })
         if (unsent.length > 0) forward()
       }
       from.on('data', (chunk) => {
