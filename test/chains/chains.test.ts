@@ -52,8 +52,12 @@ describe('a build behind other programs ends under hgbuild as it does without:',
   for (const [links, cached] of Object.entries(WITH_COMMANDS)) {
     const text = `hgbuild make ${links} +commands`
     test(text, async () => {
+      const minute = new Date().getMinutes()
       const { commands } = await assertSame(parseChain(text) ?? assert.fail('a name is unknown'))
-      assert.equal(commands?.cached, cached, JSON.stringify(commands))
+      // A Go program may have read the date unseen, so its result ends with the minute, and the next run renews it.
+      const mayHaveExpired = links.includes('go') && new Date().getMinutes() !== minute
+      const renewed = commands?.uncached.filter(({ reason }) => mayHaveExpired && reason === 'second-run') ?? []
+      assert.equal(commands?.cached, cached - renewed.length, JSON.stringify(commands))
     })
   }
 })

@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, type TestContext, test } from 'node:test'
 import { RECORDS_FOLDER, STATE_NAME } from '../../../src/base/launcher/record-constants.ts'
+import { SILENT_NODE_NAME } from '../../../src/tools/commands/command-constants.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { flushCalls, flushNodes } from '../../lab/nodes.ts'
 import { lastBuild, runsAreApart } from '../../lab/other-commands.ts'
@@ -92,6 +93,8 @@ async function disturbedBuild({ node, folder }: Setting, { apply }: Disturbance,
   const build = folder.build([...HGBUILD, 'env', `HG_SOCKET_DIR=${root}`])
   await build.ended.finally(stop)
   await (applied ?? assert.fail(`the message "${type}" was not seen`))
+  // After a long pause, commands would leave the node alone for a minute.
+  rmSync(join(node.home, SILENT_NODE_NAME), { force: true })
   assert.ok(isObserved, 'the command was being observed')
   return build.outcome()
 }
