@@ -26,7 +26,7 @@ export const SILENT_NODE_MS = 60_000
 /** Begins the line of a command among the reports of launchers. */
 export const COMMAND_REPORT = 'command\t'
 
-export const RECORD_KINDS = { list: 1, result: 2, unobserved: 3 } as const
+export const RECORD_KINDS = { list: 1, result: 2, unobserved: 3, paused: 4 } as const
 export const EFFECT_KINDS = {
   remove: 1,
   directory: 2,

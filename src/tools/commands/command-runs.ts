@@ -8,18 +8,19 @@ import { identifyRun, type ObservedRun } from './identify-run.ts'
 import { innerFacts } from './inner-calls.ts'
 import { type AboutCommand, BUILD_TOOL, type Outcome, type ReportedRun } from './messages.ts'
 import { NamedVariables } from './named-variables.ts'
-import { readListRecord, unobservedName, writeUnobservedRecord } from './records.ts'
+import { readListRecord, type UnobservedKind, unobservedName, writeUnobservedRecord } from './records.ts'
 import { type Refusal, readOutputs } from './run-outputs.ts'
 import { type IdentifiedRun, storeRun } from './store-run.ts'
 
 /** A command's script may change so that it can be cached after all. */
 const UNOBSERVED_MS = 7 * 24 * 3600 * 1000
 /** After these, the next run is always observed again. */
-const HARMLESS: ReadonlySet<string> = new Set(['first-run', 'second-run', 'failed', 'test-or-install', 'cache-off'])
-/** These may be due to what else was going on. */
-const PASSING: ReadonlySet<string> = new Set(['changed', 'inner-call'])
-/** A command that may be cacheable another time is observed until this many runs in a row were not. */
-const REFUSALS_MAX = 3
+const HARMLESS: ReadonlySet<string> = new Set(['second-run', 'failed', 'test-or-install', 'cache-off'])
+/** These may be due to what else was going on, or to an edit. */
+const PASSING: ReadonlySet<string> = new Set(['first-run', 'changed', 'inner-call'])
+/** A command that may be cacheable another time is observed until this many runs in a row were not. It then gets a pause. */
+const REFUSALS_MAX = 8
+const PAUSE_MS = 3600 * 1000
 const COMMANDS_MAX = 20_000
 
 /** Handles the commands that have run. */
@@ -105,13 +106,19 @@ export class CommandRuns {
     // With a list of inputs, it has been cacheable before. A generator may just have had nothing to do.
     const mayPass = run.reason !== 'differs' && (lists.length > 0 || PASSING.has(run.reason))
     const refusals = (this.#refusals.get(name) ?? 0) + 1
-    if (mayPass && refusals < REFUSALS_MAX) this.#refusals.set(name, refusals)
-    else this.#leaveUntouched(name, UNOBSERVED_MS, run)
+    if (!mayPass) this.#leaveUntouched(name, UNOBSERVED_MS, run)
+    else if (refusals === REFUSALS_MAX) this.#leaveUntouched(name, PAUSE_MS, run, 'paused')
+    this.#refusals.set(name, refusals % REFUSALS_MAX)
   }
 
-  #leaveUntouched(name: AboutCommand['name'], forMs: number, run: ReportedRun): void {
+  #leaveUntouched(
+    name: AboutCommand['name'],
+    forMs: number,
+    run: ReportedRun,
+    kind: UnobservedKind = 'unobserved',
+  ): void {
     const { clock, cache } = this.#components
     const period = { fromMs: 0, untilMs: clock.wallTime() + forMs }
-    cache.expectStore(writeUnobservedRecord(this.#components, name, period, run))
+    cache.expectStore(writeUnobservedRecord(this.#components, name, period, run, kind))
   }
 }

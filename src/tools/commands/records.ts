@@ -24,6 +24,7 @@ import { ALWAYS, type Period } from './periods.ts'
 //   list        a block of inputs, and a flag that only the node reads
 //   result      a block of paths that must not exist, the summary for the report of a hit, and the effects
 //   unobserved  the summary for the report
+//   paused      the same, for a command that is still looked up
 //
 // An effect has a kind, a path, a mode, a block of bytes, and the path of a blob. If that is not empty, its size and CRC-32
 // follow, and it has the bytes. For a message, the mode is the descriptor.
@@ -98,15 +99,18 @@ export function unobservedName(name: Sha256Hex): Sha256Hex {
   return sha256(`${name}\0unobserved\0`)
 }
 
+export type UnobservedKind = 'unobserved' | 'paused'
+
 /** Has a command run untouched during a period. `run` says why. */
 export function writeUnobservedRecord(
   components: CommandRecordsComponents,
   name: Sha256Hex,
   period: Validity['period'],
   run: ReportedRun,
+  kind: UnobservedKind,
 ): Promise<boolean> {
   return write(components, unobservedName(name), { period, states: statesOf(components, []) }, (writer) =>
-    writer.u8(RECORD_KINDS.unobserved).text(`"ran":${JSON.stringify({ ...run, isEarlier: true })}`),
+    writer.u8(RECORD_KINDS[kind]).text(`"ran":${JSON.stringify({ ...run, isEarlier: true })}`),
   )
 }
 

@@ -54,6 +54,8 @@ export async function planLink(
   const usesCache = (options.cache || options.recache) && !options.verify
   if (links === undefined || !usesCache || hasOtherView(components, call)) return link.isTest ? undefined : uncached
   if (link.isTest) return planTestLink(components, links, call, toolchain, link)
+  // Whether a link is worth caching can change from run to run, but the inputs of the command around it must not.
+  if (hello.commandTracer !== undefined && !link.optimizes) return uncached
 
   const step = inFolder(hello.cwd, link.output)
   // Costs only choose between equal outputs, and a result that is stored is worth a record.

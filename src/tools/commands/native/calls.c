@@ -13,10 +13,10 @@
 #include <unistd.h>
 
 #include "../../../launcher/text.h"
-#include "outcome.h"
+#include "facts.h"
 #include "path-calls.h"
 #include "streams.h"
-#include "trace.h"
+#include "verdict.h"
 
 /* `struct ptrace_syscall_info`, which the C libraries name differently. */
 struct stop {
@@ -108,15 +108,24 @@ static const struct rule *rule_in_launcher(struct thread *thread, const struct r
   return action == WRITE_BYTES || action == WRITE_PARTS || action == EXECUTE ? rule : NULL;
 }
 
+static bool needs_result(const struct thread *thread) {
+  enum action action = thread->rule == NULL ? HARMLESS : thread->rule->action;
+  return has_path(action) || writes(action) || action == TRANSFER;
+}
+
 void handle_call(struct thread *thread) {
   static bool has_begun;
   struct stop stop = {0};
+  bool is_irrelevant = thread->is_in_call && !needs_result(thread);
+  thread->is_in_call = false;
+  if (is_irrelevant) return;
   /* A thread that has been killed meanwhile does not make its call. */
   if (syscall(SYS_ptrace, GET_SYSCALL_INFO, thread->id, sizeof stop, &stop) < 0 && errno == ESRCH) return;
   if (stop.architecture != OWN_ARCHITECTURE) give_up("unobservable", "a program for another architecture");
   if (stop.operation == AFTER_CALL && thread->rule != NULL && stop.result >= 0) after_call(thread, (size_t)stop.result);
   thread->rule = NULL;
   if (stop.operation != BEFORE_CALL) return;
+  thread->is_in_call = true;
   const struct rule *rule = rule_for(stop.number);
   has_begun = has_begun || (rule != NULL && rule->action == EXECUTE);
   if (has_begun && rule == NULL && !thread->is_launcher) give_up("side-effect", text("system call %d", (int)stop.number));

@@ -4,9 +4,9 @@
 #include <unistd.h>
 
 #include "../../../launcher/text.h"
-#include "outcome.h"
+#include "facts.h"
 #include "reports.h"
-#include "trace.h"
+#include "verdict.h"
 
 /* The call may replace a file that the command has examined. */
 void begin_inner_call(void) {

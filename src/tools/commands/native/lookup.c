@@ -95,19 +95,11 @@ static bool fetch_record(struct record *record) {
   return answer != NULL;
 }
 
-bool look_up(void) {
-  const char *mode = getenv("HG_CACHE");
-  if (mode != NULL && strcmp(mode, "replace") == 0) return true;
-  bool must_run = is_on("HG_VERIFY") || is_off(mode);
-  struct key unobserved = derived_key(&command.name, "unobserved");
+/* False if the node is lost. */
+static bool follow_records(bool may_replay) {
   char **list = command.lists;
-  struct record record = read_record(&unobserved);
-  if (record.kind == RECORD_UNOBSERVED && !must_run) {
-    report_from_record(take_text(&record.rest));
-    return false;
-  }
   for (int step = 0; step < COMMAND_RECORDS_MAX; step++) {
-    record = read_record(&command.looked);
+    struct record record = read_record(&command.looked);
     if (record.kind == 0 && !fetch_record(&record)) return false;
     if (record.kind == RECORD_LIST) {
       covered.length = 0;
@@ -116,7 +108,7 @@ bool look_up(void) {
     } else if (record.kind != RECORD_RESULT) {
       break;
     } else if (are_absent(take_fields(&record.rest))) {
-      if (!must_run) replay(record.rest);
+      if (may_replay) replay(record.rest);
       break;
     } else {
       /* The command would find one of its temporary files in the way, and may then do something else. */
@@ -125,4 +117,15 @@ bool look_up(void) {
     }
   }
   return true;
+}
+
+bool look_up(void) {
+  const char *mode = getenv("HG_CACHE");
+  if (mode != NULL && strcmp(mode, "replace") == 0) return true;
+  bool may_replay = !is_on("HG_VERIFY") && !is_off(mode);
+  struct key name = derived_key(&command.name, "unobserved");
+  struct record unobserved = may_replay ? read_record(&name) : (struct record){0};
+  if (unobserved.kind != RECORD_UNOBSERVED && !follow_records(may_replay)) return false;
+  if (unobserved.kind != 0) report_from_record(take_text(&unobserved.rest));
+  return unobserved.kind == 0;
 }

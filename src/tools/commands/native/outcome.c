@@ -9,41 +9,18 @@
 #include "../../../launcher/process-state.h"
 #include "../../../launcher/records/file-digests.h"
 #include "../../../launcher/text.h"
+#include "facts.h"
 #include "lookup.h"
 #include "path-calls.h"
 #include "reports.h"
 #include "streams.h"
-#include "trace.h"
-
-static const char FACTS[] = "twschd";
-static bool is_noted[sizeof FACTS];
-static struct bytes facts, learned;
-
-void save_facts(void) {
-  for (const char *kind = FACTS; *kind != '\0'; kind++) {
-    const char name[] = {*kind, '\0'}, *state = state_of(name);
-    put_member(&facts, name, state == NULL ? "" : state);
-  }
-}
-
-void note_fact(char kind) {
-  bool *noted = &is_noted[strchr(FACTS, kind) - FACTS];
-  if (!*noted) note_learned((char[]){kind, '\0'});
-  *noted = true;
-}
-
-void note_learned(const char *item) { put_quoted(&learned, item); }
+#include "verdict.h"
 
 /* The lists of a report, each without its brackets. */
 struct lists {
   struct bytes inputs, read, edited, temporary, effects;
   bool has_new_input;
 };
-
-static bool has_same_stamp(const struct stat *one, const struct stat *other) {
-  struct stamp stamps[] = {stamp_of(one), stamp_of(other)};
-  return memcmp(&stamps[0], &stamps[1], sizeof *stamps) == 0;
-}
 
 /* What is at an entry's path now. The path of one whose directory was replaced by a symlink leads elsewhere. */
 static struct sighting final_sighting(const struct entry *entry) {
@@ -55,9 +32,8 @@ static struct sighting final_sighting(const struct entry *entry) {
 static void check_unchanged_by_others(const struct entry *entry, const struct sighting *after) {
   const struct sighting *expected = &entry->now;
   bool is_same = after->error == expected->error && is_same_inode(&after->stat, &expected->stat) && strcmp(after->link, expected->link) == 0;
-  if (!entry->is_modified && has_type(after, S_IFREG)) is_same = is_same && has_same_stamp(&after->stat, &expected->stat);
+  if (!entry->is_modified && has_type(after, S_IFREG)) is_same = is_same && has_stamp(&after->stat, stamp_of(&expected->stat));
   if (entry->appended_size >= 0) is_same = is_same && after->stat.st_size == entry->appended_size;
-  if (entry->listing != NULL && has_type(after, S_IFDIR)) is_same = is_same && strcmp(entry->listing, original_listing(entry)) == 0;
   if (!is_same) give_up("changed", entry->path);
 }
 
@@ -143,12 +119,6 @@ static void add_effects(struct lists *lists, const struct entry *entry, const st
   add_effect(lists, has_type(after, S_IFLNK) ? "symlink" : is_appended ? "append" : "file", entry, after);
 }
 
-static void put_items(struct bytes *json, const char *name, const struct bytes *items, const char *brackets) {
-  put_plain(json, text("\"%s\":%c", name, brackets[0]));
-  if (items->length > 0) put(json, items->at, items->length);
-  put_end(json, brackets[1]);
-}
-
 void report_outcome(double cpu_ms) {
   struct lists lists = {0};
   for (struct entry *entry = latest_entry(); entry != NULL; entry = entry->next) {
@@ -171,8 +141,7 @@ void report_outcome(double cpu_ms) {
   put_items(&json, "edited", &lists.edited, "[]");
   put_items(&json, "temporary", &lists.temporary, "[]");
   put_items(&json, "effects", &lists.effects, "[]");
-  put_items(&json, "learned", &learned, "[]");
-  put_items(&json, "facts", &facts, "{}");
+  put_facts(&json);
   put_prints(&json);
   if (json.length >= LAUNCHER_FRAME_MAX_BYTES) give_up("too-large", "");
   *make_room(&json, 1) = '\0';

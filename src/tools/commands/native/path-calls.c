@@ -13,9 +13,9 @@
 #include "../../../launcher/compiler-name.h"
 #include "../../../launcher/program-file.h"
 #include "../../../launcher/text.h"
-#include "outcome.h"
+#include "facts.h"
 #include "streams.h"
-#include "trace.h"
+#include "verdict.h"
 
 /* glibc's loader looks for this file in every program. */
 static const char OF_GLIBC[] = "/etc/ld.so.preload";

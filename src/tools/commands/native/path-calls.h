@@ -2,7 +2,7 @@
 #ifndef HG_PATH_CALLS_H
 #define HG_PATH_CALLS_H
 
-#include "calls.h"
+#include "threads.h"
 
 void before_path_call(struct thread *thread);
 

@@ -10,8 +10,8 @@
 #include <unistd.h>
 
 #include "../../../launcher/text.h"
-#include "outcome.h"
-#include "trace.h"
+#include "facts.h"
+#include "verdict.h"
 
 enum { BUCKETS = 2048, LINKS_MAX = 40 };
 static struct entry *buckets[BUCKETS], *latest;
@@ -61,10 +61,11 @@ bool is_below_new_directory(const struct entry *entry) {
 static const char *below(const struct entry *directory) { return directory->parent == NULL ? "" : directory->path; }
 
 static struct entry *child_of(pid_t thread, struct entry *directory, const char *name, size_t length) {
-  char path[2 * PATH_MAX];
+  char path[PATH_MAX];
   if (length == 1 && name[0] == '.') return directory;
   if (length == 2 && name[0] == '.' && name[1] == '.') return directory->parent == NULL ? directory : directory->parent;
-  if (snprintf(path, sizeof path, "%s/%.*s", below(directory), (int)length, name) >= PATH_MAX) give_up("too-large", "");
+  if (strlen(below(directory)) + 1 + length >= PATH_MAX) give_up("too-large", "");
+  *(char *)mempcpy(stpcpy(stpcpy(path, below(directory)), "/"), name, length) = '\0';
   if (strcmp(path, "/proc/self") == 0 || strcmp(path, "/proc/thread-self") == 0) snprintf(path, sizeof path, "/proc/%d", thread);
   return entry_at(path, directory);
 }
@@ -131,11 +132,14 @@ void note_modified(struct entry *entry) {
 }
 
 static bool is_modified_name(const char *directory, const char *name) {
-  const struct entry *entry = find_entry(text("%s/%s", strcmp(directory, "/") == 0 ? "" : directory, name));
+  char path[2 * PATH_MAX];
+  snprintf(path, sizeof path, "%s/%s", strcmp(directory, "/") == 0 ? "" : directory, name);
+  const struct entry *entry = find_entry(path);
   return entry != NULL && entry->is_modified;
 }
 
-const char *original_listing(const struct entry *directory) {
+/* The state of a directory's listing, as it would be if the command had changed nothing. */
+static const char *original_listing(const struct entry *directory) {
   struct bytes listing = list_directory(directory->path, is_modified_name);
   for (const struct entry *entry = latest; entry != NULL; entry = entry->next) {
     if (entry->parent != directory || !entry->is_modified) continue;
@@ -145,7 +149,14 @@ const char *original_listing(const struct entry *directory) {
   return state_of_listing(listing);
 }
 
+/* Other commands may add files to the directory later, as they could after a hit. But not between two looks. */
 void note_listed(struct entry *entry) {
-  if (entry == NULL || entry->is_foreign || entry->listing != NULL || !has_type(&entry->before, S_IFDIR)) return;
-  entry->listing = original_listing(entry);
+  if (entry == NULL || entry->is_foreign || !has_type(&entry->before, S_IFDIR) || !has_type(&entry->now, S_IFDIR)) return;
+  /* A program lists a directory in several calls, and some list it again and again. */
+  struct sighting seen = look_at(entry->path);
+  if (entry->listing != NULL && has_stamp(&seen.stat, entry->when_listed)) return;
+  entry->when_listed = stamp_of(&seen.stat);
+  const char *listing = original_listing(entry);
+  if (entry->listing != NULL && strcmp(entry->listing, listing) != 0) give_up("changed", entry->path);
+  entry->listing = listing;
 }

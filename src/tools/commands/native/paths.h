@@ -27,6 +27,7 @@ struct entry {
   bool is_compiler_output;
   /* Its state as an examined input, once that is known, and the state of its listing if the command has listed it. */
   const char *state, *listing;
+  struct stamp when_listed;
   /* Its contents before the command changed it, if it was a text. */
   const char *former_text;
   /* The size that it should have, while the command is appending to it. Otherwise negative. */
@@ -56,8 +57,5 @@ void note_modified(struct entry *entry);
 
 /* Finds the state of an examined entry while its file is still there. */
 void save_state(struct entry *entry);
-
-/* The state of a directory's listing, as it would be if the command had changed nothing. */
-const char *original_listing(const struct entry *directory);
 
 #endif

@@ -40,6 +40,12 @@ void put_end(struct bytes *json, char bracket) {
   put(json, (char[]){bracket, ','}, 2);
 }
 
+void put_items(struct bytes *json, const char *name, const struct bytes *items, const char *brackets) {
+  put_plain(json, text("\"%s\":%c", name, brackets[0]));
+  if (items->length > 0) put(json, items->at, items->length);
+  put_end(json, brackets[1]);
+}
+
 /* The start of the command as its user would recognize it. */
 static const char *shown_command(void) {
   char **argv = command.argv;

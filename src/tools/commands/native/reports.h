@@ -18,6 +18,9 @@ void put_texts(struct bytes *json, const char *name, char *const *texts);
 /* Ends an object or a list with `bracket`, and adds a comma. */
 void put_end(struct bytes *json, char bracket);
 
+/* Adds a member whose items were collected apart. `brackets` is `[]` or `{}`. */
+void put_items(struct bytes *json, const char *name, const struct bytes *items, const char *brackets);
+
 /* Begins the object of a query with what every query says about the command. */
 struct bytes begin_query(void);
 

@@ -31,6 +31,11 @@ struct sighting look_at(const char *path) {
 
 bool has_type(const struct sighting *seen, mode_t type) { return seen->error == 0 && (seen->stat.st_mode & S_IFMT) == type; }
 
+bool has_stamp(const struct stat *file, struct stamp stamp) {
+  struct stamp own = stamp_of(file);
+  return memcmp(&own, &stamp, sizeof stamp) == 0;
+}
+
 bool is_like_new_file(const struct sighting *seen) {
   mode_t mode = seen->stat.st_mode & 07777;
   return has_type(seen, S_IFREG) && seen->stat.st_nlink == 1 && (mode == (0666 & ~command.umask) || mode == (0777 & ~command.umask));

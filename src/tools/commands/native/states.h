@@ -6,6 +6,7 @@
 
 #include <sys/stat.h>
 
+#include "../../../launcher/records/file-digests.h"
 #include "../../../launcher/wire.h"
 
 /* What `lstat` and `readlink` have shown. */
@@ -20,6 +21,8 @@ struct sighting look_at(const char *path);
 
 /* Whether there is something of this type, such as S_IFDIR. */
 bool has_type(const struct sighting *seen, mode_t type);
+
+bool has_stamp(const struct stat *file, struct stamp stamp);
 
 /* Whether there is a regular file with one name and the usual mode, so that overwriting it is as good as creating it. */
 bool is_like_new_file(const struct sighting *seen);

@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "../../../launcher/text.h"
-#include "outcome.h"
+#include "facts.h"
 #include "reports.h"
-#include "trace.h"
+#include "verdict.h"
 
 struct inherited {
   int fd;

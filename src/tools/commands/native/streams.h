@@ -2,7 +2,7 @@
 #ifndef HG_STREAMS_H
 #define HG_STREAMS_H
 
-#include "calls.h"
+#include "threads.h"
 
 /* Call this before the tracer starts. */
 void note_inherited_files(void);

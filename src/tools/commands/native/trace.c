@@ -1,11 +1,7 @@
 #include "trace.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <signal.h>
-#include <stdio.h>
-#include <string.h>
-#include <sys/mman.h>
 #include <sys/ptrace.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
@@ -18,51 +14,21 @@
 #include "../../../observer/supervisor.h"
 #include "../../../observer/system-calls.h"
 #include "calls.h"
+#include "facts.h"
 #include "inner-calls.h"
 #include "outcome.h"
 #include "path-calls.h"
 #include "reports.h"
 #include "states.h"
 #include "streams.h"
+#include "verdict.h"
 
-/* The tracer leaves this for the supervisor, which knows in the end how long the command has taken. */
-static struct verdict {
-  char reason[32], cause[PATH_MAX];
-  /* Negative unless the tracer has seen the command end. */
-  double cpu_ms;
-} *verdict;
-
-enum { THREADS_MAX = 512 };
-static struct thread threads[THREADS_MAX];
-static size_t thread_count;
 /* A new thread may stop, and even end, before the tracer hears that it was started. */
 static long started = 1, ended;
 static double launchers_cpu_ms;
 
 static const long OWN_OPTIONS = PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACEEXEC;
 static const long CHILD_OPTIONS = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
-
-void give_up(const char *reason, const char *cause) {
-  snprintf(verdict->cause, sizeof verdict->cause, "%s", cause);
-  snprintf(verdict->reason, sizeof verdict->reason, "%s", reason);
-  _exit(0);
-}
-
-static struct thread *find_thread(pid_t id) {
-  for (size_t i = 0; i < thread_count; i++)
-    if (threads[i].id == id) return &threads[i];
-  return NULL;
-}
-
-bool is_traced_thread(pid_t id) { return find_thread(id) != NULL; }
-
-static struct thread *thread_of(pid_t id) {
-  struct thread *known = find_thread(id);
-  if (known != NULL) return known;
-  if (thread_count == THREADS_MAX) give_up("too-large", "");
-  threads[thread_count] = (struct thread){.id = id, .known_fd = -1};
-  return &threads[thread_count++];
-}
 
 static double in_ms(struct timeval time) { return (double)time.tv_sec * 1e3 + (double)time.tv_usec / 1e3; }
 static double cpu_ms_of(const struct rusage *usage) { return in_ms(usage->ru_utime) + in_ms(usage->ru_stime); }
@@ -95,7 +61,7 @@ static void handle_end(pid_t program, struct thread *thread) {
     _exit(0);
   }
   waitpid(thread->id, NULL, __WALL);
-  *thread = threads[--thread_count];
+  forget_thread(thread);
 }
 
 /* A launcher's children are not traced. The node tells what they have read. */
@@ -164,9 +130,7 @@ static bool is_from_make(const siginfo_t *received) { return received->si_pid ==
 
 void observe(void) {
   static const struct supervision SUPERVISION = {COMMAND_TRACER_NAME, attach, follow, report_verdict, is_from_make};
-  verdict = mmap(NULL, sizeof *verdict, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  if (verdict == MAP_FAILED || !CAN_OBSERVE) return;
-  verdict->cpu_ms = -1;
+  if (!CAN_OBSERVE || !share_verdict()) return;
   /* The tracer has none of the command's descriptors. */
   note_inherited_files();
   save_facts();

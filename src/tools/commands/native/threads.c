@@ -1,0 +1,25 @@
+#include "threads.h"
+
+#include "verdict.h"
+
+enum { THREADS_MAX = 512 };
+static struct thread threads[THREADS_MAX];
+static size_t thread_count;
+
+static struct thread *find_thread(pid_t id) {
+  for (size_t i = 0; i < thread_count; i++)
+    if (threads[i].id == id) return &threads[i];
+  return NULL;
+}
+
+bool is_traced_thread(pid_t id) { return find_thread(id) != NULL; }
+
+struct thread *thread_of(pid_t id) {
+  struct thread *known = find_thread(id);
+  if (known != NULL) return known;
+  if (thread_count == THREADS_MAX) give_up("too-large", "");
+  threads[thread_count] = (struct thread){.id = id, .known_fd = -1};
+  return &threads[thread_count++];
+}
+
+void forget_thread(struct thread *thread) { *thread = threads[--thread_count]; }

@@ -1,0 +1,34 @@
+/* The processes and threads of a command. */
+#ifndef HG_THREADS_H
+#define HG_THREADS_H
+
+#include "rules.h"
+
+#include <sys/uio.h>
+
+struct thread {
+  pid_t id;
+  /* It runs a launcher, whose own reads are no inputs. */
+  bool is_launcher, has_untraced_children;
+  /* The call that it is in, and the entries that this names. `rule` is NULL if the call is of no interest. */
+  bool is_in_call;
+  const struct rule *rule;
+  uint64_t args[6];
+  struct entry *first, *second;
+  /* The descriptor that it has just used, or -1, and its file. */
+  int known_fd;
+  struct stat known_file;
+  /* The stream that it is writing to, or 0. */
+  int stream;
+};
+
+/* 0 if the call has no such argument. */
+static inline uint64_t argument(const struct thread *thread, position at) { return at == 0 ? 0 : thread->args[at - 1]; }
+
+/* Adds the thread if it is new. The pointer is valid until another one is forgotten. */
+struct thread *thread_of(pid_t id);
+void forget_thread(struct thread *thread);
+
+bool is_traced_thread(pid_t id);
+
+#endif
