@@ -27,6 +27,8 @@ export type AgentComponents = ExecutorComponents &
     readonly wrappers?: WrapperFollower | undefined
     readonly buildObserver: BuildObserver
     readonly recorder?: Pick<CallRecorder, 'begin' | 'served'> | undefined
+    /** May change how a call runs, once its tool has planned it. */
+    readonly revise?: (call: Call, planned: Planned | Untouched) => Planned | Untouched
     /** Describes a call by its command line alone. */
     readonly describe: (call: Call) => Described
   }
@@ -66,7 +68,11 @@ export async function serveLauncher(
     await launcher.timeSlice?.()
     const plan = () => dependencies.during(() => tool.plan(call))
     const planned = call.hello.isTraced ? tracedCall(components, call) : await untilAbandoned(call, plan())
-    const end = await serve(components, { ...call, timeSlice: undefined }, planned)
+    const end = await serve(
+      components,
+      { ...call, timeSlice: undefined },
+      components.revise?.(call, planned) ?? planned,
+    )
     const served = end && { call, planned, dependencies, ...end }
     if (served !== undefined) components.recorder?.served(served)
     return served

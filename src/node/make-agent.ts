@@ -139,7 +139,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const commands = createCommandCache({ ...served, records, blobs, verified: verification.verified })
   const reporters = { noteRepeatedLink: tools.noteRepeatedLink, readOtherReport: commands.readReport }
   const repeats = makeRepeats(basics, { ...served, loadInterest, speculator, ...reporters })
-  const agent: AgentComponents = { ...served, recorder: repeats.recorder }
+  const agent: AgentComponents = { ...served, recorder: repeats.recorder, revise: commands.revise }
   const handlers = new Map([
     ...parts.answers(ahead, speculator, tools),
     ...peerAnswers(parts.shared.provenance, self),

@@ -48,6 +48,8 @@ export const FORMAT_VERSIONS = {
   'cache/records': RECORD_FORMAT,
   // Only its name counts.
   'cached-code-notice': 1,
+  // Only its time counts.
+  'node-silent': 1,
 } as const
 
 export type StoredName = keyof typeof FORMAT_VERSIONS

@@ -14,5 +14,6 @@ export type CommandComponents = LocalAnswerComponents &
     readonly records: Pick<Cache['records'], 'use' | 'useResult'>
     readonly jobs: Pick<JobLog, 'commands' | 'expect'>
     readonly verified: Pick<VerifiedBuilds, 'add'>
+    readonly launcherPath: string | undefined
     readonly settings: { readonly meshKey?: unknown }
   }

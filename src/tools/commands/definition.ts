@@ -1,5 +1,7 @@
 import type { ServedCall } from '../../agent/call-recorder.ts'
 import { parseJson } from '../../base/data/json.ts'
+import type { Planned, Untouched } from '../../contract/tool.ts'
+import type { Call } from '../../execution/calls/call.ts'
 import type { LauncherConnection } from '../../execution/calls/launcher-connection.ts'
 import type { RepeatedBatch } from '../../execution/privacy/privacy.ts'
 import { COMMAND_REPORT } from './command-constants.ts'
@@ -10,11 +12,14 @@ import { BuildDirectories, callOfCommand } from './destinations.ts'
 import { InnerCompiles } from './inner-calls.ts'
 import { lookUpCommand } from './lookup.ts'
 import { isLookup, isOutcome, isReport } from './messages.ts'
+import { asCommand } from './untouched-compiles.ts'
 
 /** The node's half of `--cache-commands`. It has no compiler and no worker. Spec: docs/development/commands.md */
 export interface CommandCache {
   /** Handlers for the queries of the command runner, by name. */
   readonly answers: readonly (readonly [string, (args: unknown) => unknown])[]
+  /** Lets a compile that would run untouched be cached as a command. */
+  revise(call: Call, planned: Planned | Untouched): Planned | Untouched
   /** Call this for every launcher, as soon as it is being served. */
   noteCall(launcher: LauncherConnection, served: Promise<ServedCall | undefined>): void
   /** Returns whether a line among the launchers' reports was that of a command. */
@@ -31,6 +36,7 @@ export function commandCache(given: CommandComponents): CommandCache {
       ['command-inner-call', (question) => inner.describe(question)],
       ['command-ended', (outcome) => isOutcome(outcome) && runs.ended(outcome)],
     ],
+    revise: (call, planned) => asCommand(components.launcherPath, call, planned),
     noteCall: (launcher, served) => inner.note(launcher, served),
     readReport(line, batch) {
       if (!line.startsWith(COMMAND_REPORT)) return false

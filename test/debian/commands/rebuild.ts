@@ -129,8 +129,7 @@ class Builder {
     const asBuilder = { asUser: this.#trial.asUser, cwd: TREE, env: WITH_OPTION.env }
     const why = await machine.mustRun(`${PROGRAM}/bin/hg why --json`, asBuilder)
     writeFileSync(join(this.#logs, `${name}-why.json`), why)
-    const answer = JSON.parse(why) as WithCommands & { readonly explanation?: WithCommands }
-    const commands = answer.commands ?? answer.explanation?.commands
+    const { commands } = JSON.parse(why) as WithCommands
     return {
       ...run,
       cpuSeconds,

@@ -127,6 +127,19 @@ test('a compile within a command goes to a peer, and the command then hits witho
   assert.deepEqual(await jobsOf('third'), [])
 })
 
+test('a compile that would run untouched, as one of HIP does, is cached as a command', {
+  skip: skip || programsMissing('clang++-19'),
+}, async () => {
+  const compile = 'clang++-19 -x hip --offload-arch=gfx906 -nogpulib -nogpuinc -O2 -c a.hip'
+  const source = '#include "n.h"\\n__attribute__((device)) int scale(int x) { return N * x; }\\n'
+  const setup = `printf '${source}' > a.hip; echo '#define N 2' > n.h; printf 'a.o:\\n\\t${compile}\\n' > Makefile`
+  const project = new CommandProject(root, mesh, [{ name: 'HIP', setup, script: '' }])
+  const tool = ['make', '-s', '-C', 'rule0']
+  await project.warm({ tool })
+  await project.expect(1, { tool })
+  await project.expect(0, { tool, change: () => "echo '#define N 3' > n.h" })
+})
+
 test('a variable of the session counts only for a command that names it', { skip }, async () => {
   const rules = [
     { name: 'a script that names it', script: 'echo $GITHUB_SHA > out' },

@@ -63,11 +63,12 @@ enum origin find_origin(void) {
     const char *name = take_text(&arguments);
     if (process == first && is_captured_by_make(name)) return NO_RULE;
     if (strcmp(base_name(name), "ctest") == 0) origin = TEST_OR_INSTALL;
-    if (process != first && !runs_commands(name)) continue;
+    if (!runs_commands(name)) continue;
     if (has_uncached_goal(arguments)) origin = TEST_OR_INSTALL;
     char *directory = realpath(text("/proc/%d/cwd", process), NULL);
     if (directory != NULL) put(&directories, &directory, sizeof directory);
   }
+  if (directories.length == 0) return NO_RULE;
   put(&directories, &(char *){NULL}, sizeof(char *));
   command.build_directories = (char **)(void *)directories.at;
   return origin;

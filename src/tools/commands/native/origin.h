@@ -5,7 +5,7 @@
 enum origin {
   RULE,
   TEST_OR_INSTALL,
-  /* make's `$(shell …)`, or a shell that only starts a compiler. */
+  /* make's `$(shell …)`, a shell that only starts a compiler, or a compile outside make and ninja. */
   NO_RULE
 };
 
