@@ -140,3 +140,32 @@ test('a signal to the whole build reaches a command once', { skip }, async () =>
   await project.ours()
   assert.equal(readFileSync(join(project.cwd, 'rule0/out'), 'utf8'), '1')
 })
+
+/** Submits one request with the operation that its argument gives. A kernel without io_uring takes none. */
+const USES_RING = `#include <linux/io_uring.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int main(int count, char **args) {
+  struct io_uring_params params = {0};
+  int ring = syscall(SYS_io_uring_setup, 4, &params);
+  if (ring < 0) return write(1, "none", 4) < 0;
+  struct io_uring_sqe *requests = mmap(0, 4 * sizeof *requests, PROT_READ | PROT_WRITE, MAP_SHARED, ring, IORING_OFF_SQES);
+  requests->opcode = atoi(args[1]);
+  return syscall(SYS_io_uring_enter, ring, 1, 0, 0, 0, 0) < 0;
+}`
+
+test('io_uring may serve only to watch descriptors', { skip }, async () => {
+  const [EPOLL_CTL, OPENAT] = [29, 18]
+  const setup = `echo '${USES_RING}' > a.c; gcc a.c`
+  const rules = [EPOLL_CTL, OPENAT].map((operation) => ({
+    name: 'ring',
+    setup,
+    script: `./a.out ${operation}; echo x > out`,
+  }))
+  const { commands, outcome } = await new CommandProject(root, mesh, rules).expect(0)
+  const reasons = commands.uncached.map(({ command, reason }) => `${command} ${reason}`).sort()
+  const second = outcome.stdout === '' ? 'unobservable' : 'first-run'
+  assert.deepEqual(reasons, ['sh -e rule0.sh first-run', `sh -e rule1.sh ${second}`])
+})

@@ -70,6 +70,28 @@ static void check_connect(const struct thread *thread) {
   if (to.address.sun_path[0] == '\0' || (socket != NULL && socket->now.error == 0)) give_up("side-effect", "a socket");
 }
 
+/* From <linux/io_uring.h>, which older systems lack. */
+enum { RING_FLAGS_OFFSET = 8, RING_WITHOUT_ARRAY = 1 << 16, RING_REQUESTS_OFFSET = 0x10000000, REQUEST_BYTES = 64, REQUEST_EPOLL_CTL = 29 };
+enum { RING_MAX_BYTES = 1024 * REQUEST_BYTES };
+
+/* With other flags, the kernel may take requests without a system call. */
+static void check_ring_setup(const struct thread *thread) {
+  uint32_t flags;
+  read_memory(thread, thread->args[1] + RING_FLAGS_OFFSET, &flags, sizeof flags);
+  if ((flags & ~(uint32_t)RING_WITHOUT_ARRAY) != 0) give_up("unobservable", "io_uring");
+}
+
+static bool maps_ring(const struct thread *thread) { return thread->rule->action == MAP && thread->args[5] == RING_REQUESTS_OFFSET; }
+
+/* A request can do what any system call does. libuv, and so CMake, only batches its calls of `epoll_ctl` that way. */
+static void check_ring(const struct thread *thread, int fd) {
+  static unsigned char requests[RING_MAX_BYTES];
+  if (fd != thread->ring_fd || thread->ring_bytes == 0 || thread->ring_bytes > sizeof requests) give_up("unobservable", "io_uring");
+  read_memory(thread, thread->ring_address, requests, thread->ring_bytes);
+  for (size_t at = 0; at < thread->ring_bytes; at += REQUEST_BYTES)
+    if (requests[at] != 0 && requests[at] != REQUEST_EPOLL_CTL) give_up("unobservable", "io_uring");
+}
+
 static bool is_lock_request(int request) { return request == F_SETLK || request == F_SETLKW || request == F_OFD_SETLK || request == F_OFD_SETLKW; }
 static bool has_path(enum action action) { return action >= FIND && action <= LIST; }
 static bool writes(enum action action) { return action == WRITE_BYTES || action == WRITE_PARTS || action == WRITE_AT || action == SEND; }
@@ -86,6 +108,9 @@ static void before_call(struct thread *thread) {
   if (action == SIGNAL && !is_traced_thread((pid_t)thread->args[0])) give_up("side-effect", "a signal to another process");
   if ((action == SOCKET && thread->args[0] != AF_UNIX) || (action == SEND && thread->args[4] != 0)) give_up("side-effect", "the network");
   if (action == CONNECT) check_connect(thread);
+  if (action == SET_UP_RING) thread->ring_bytes = 0;
+  if (action == SET_UP_RING) check_ring_setup(thread);
+  if (action == ENTER_RING) check_ring(thread, fd);
   if (action == COUNT_CORES) note_fact('c');
   if (action == DEBUG) give_up("unobservable", "a debugger");
 }
@@ -94,6 +119,7 @@ static void after_call(struct thread *thread, size_t result) {
   static struct iovec parts[IOV_MAX];
   enum action action = thread->rule->action;
   if (has_path(action) && action != EXECUTE) after_path_call(thread);
+  if (maps_ring(thread)) thread->ring_fd = (int)thread->args[4], thread->ring_address = result, thread->ring_bytes = thread->args[1];
   if (!(writes(action) || action == TRANSFER) || result == 0) return;
   size_t count = thread->stream == 0 || action == WRITE_AT || action == TRANSFER ? 0 : action == WRITE_PARTS ? thread->args[2] : 1;
   if (action == WRITE_PARTS && count > 0) read_memory(thread, thread->args[1], parts, count * sizeof *parts);
@@ -110,7 +136,7 @@ static const struct rule *rule_in_launcher(struct thread *thread, const struct r
 
 static bool needs_result(const struct thread *thread) {
   enum action action = thread->rule == NULL ? HARMLESS : thread->rule->action;
-  return has_path(action) || writes(action) || action == TRANSFER;
+  return has_path(action) || writes(action) || action == TRANSFER || (action == MAP && maps_ring(thread));
 }
 
 void handle_call(struct thread *thread) {

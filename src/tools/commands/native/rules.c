@@ -13,6 +13,7 @@ const uint32_t OWN_ARCHITECTURE = AUDIT_ARCH_AARCH64;
 #endif
 
 /* Older headers lack these. */
+enum { NR_IO_URING_SETUP = 425, NR_IO_URING_ENTER = 426 };
 enum { NR_CLONE3 = 435, NR_CLOSE_RANGE = 436, NR_FACCESSAT2 = 439, NR_EPOLL_PWAIT2 = 441, NR_FCHMODAT2 = 452 };
 
 /* clang-format off */
@@ -62,7 +63,7 @@ static const struct rule RULES[] = {
   [SYS_clone] = {.action = CLONE}, [NR_CLONE3] = {.action = CLONE3}, [SYS_kill] = {.action = SIGNAL},
   [SYS_tkill] = {.action = SIGNAL}, [SYS_tgkill] = {.action = SIGNAL}, [SYS_socket] = {.action = SOCKET},
   [SYS_connect] = {.action = CONNECT}, [SYS_sched_getaffinity] = {.action = COUNT_CORES}, [SYS_flock] = {.action = LOCK},
-  [SYS_ptrace] = {.action = DEBUG},
+  [SYS_ptrace] = {.action = DEBUG}, [NR_IO_URING_SETUP] = {.action = SET_UP_RING}, [NR_IO_URING_ENTER] = {ENTER_RING, .fd = 1},
 #ifdef __x86_64__
   [SYS_readlink] = {FIND, .path = 1, .last = KEEP_LINK}, [SYS_stat] = {EXAMINE, .path = 1}, [SYS_access] = {EXAMINE, .path = 1},
   [SYS_lstat] = {EXAMINE, .path = 1, .last = KEEP_LINK}, [SYS_open] = {OPEN, .path = 1, .flags = 2}, [SYS_creat] = {OPEN, .path = 1},

@@ -11,7 +11,7 @@ enum action {
   /* With descriptors. */
   READ, MAP, WRITE_BYTES, WRITE_PARTS, WRITE_AT, TRANSFER, CONTROL_DEVICE, CONTROL_FILE,
   /* Others. */
-  FORK, CLONE, CLONE3, SIGNAL, SOCKET, CONNECT, SEND, COUNT_CORES, LOCK, DEBUG
+  FORK, CLONE, CLONE3, SIGNAL, SOCKET, CONNECT, SEND, COUNT_CORES, LOCK, DEBUG, SET_UP_RING, ENTER_RING
 };
 
 /* The position of an argument, counted from 1. 0 if the call has none. */

@@ -18,6 +18,9 @@ struct thread {
   /* The descriptor that it has just used, or -1, and its file. */
   int known_fd;
   struct stat known_file;
+  /* The io_uring whose requests it has mapped last. */
+  int ring_fd;
+  uint64_t ring_address, ring_bytes;
   /* The stream that it is writing to, or 0. */
   int stream;
 };
