@@ -63,13 +63,8 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
     },
     commands(build) {
       const recorded = history.commands.of(build.id)
-      if (recorded === undefined || !isShared(build)) return undefined
-      const uncached = recorded.uncached
-        .filter(
-          ({ command }, index) => !privacy.marksFolders(pathsIn(command, recorded.uncachedFolders[index] ?? build.cwd)),
-        )
-        .map((each) => ({ ...each, cause: null })) // A cause may name a file of any project.
-      return listedCommands({ ...recorded, uncached })
+      // make may have put a password into a command line.
+      return recorded && isShared(build) ? listedCommands({ ...recorded, uncached: [] }) : undefined
     },
     history: {
       jobsOf: (...query) => sharedJobs(history.jobsOf(...query)),
@@ -100,12 +95,6 @@ function withoutHeaders({ noTree, uncached, ...job }: JobStatus): JobStatus {
     ...(noTree && { noTree: { reason: noTree.reason } }),
     ...(uncached && { uncached: { reason: uncached.reason } }),
   }
-}
-
-/** A shell command's directory, and each of its words that may be a path, also after an option such as `-I`. */
-function pathsIn(command: string, cwd: string): readonly string[] {
-  const words = command.split(/[\s"'`=,:;&|<>()]+/).map((word) => word.replace(/^(?:-[a-zA-Z]+|@)/, ''))
-  return [...new Set([cwd, ...words].map((word) => resolve(cwd, word)))]
 }
 
 function foldersOf({ cwd, subject }: RunningJob): readonly string[] {

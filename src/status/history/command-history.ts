@@ -1,12 +1,7 @@
 import { AgingMap } from '../../base/collections/aging-map.ts'
 import { both, fields, flag, list, nullable, type Shaped, text } from '../../base/data/shape.ts'
 import type { Tables } from '../../base/state/tables.ts'
-import {
-  COMMAND_FOLDERS_MAX,
-  COMMANDS_BUILDS_MAX,
-  type CommandTotals,
-  UNCACHED_COMMANDS_MAX,
-} from '../../execution/calls/command-log.ts'
+import { COMMAND_FOLDERS_MAX, COMMANDS_BUILDS_MAX, type CommandTotals } from '../../execution/calls/command-log.ts'
 import { type BuildCommands, isBuildCommands } from '../command-listing.ts'
 import { isWatchedPeers } from '../explanation/recorded-build.ts'
 import { fromJson } from './job-rows.ts'
@@ -17,8 +12,6 @@ const isRecordedCommands = both(
     hasPrivate: flag,
     /** The working directories of all commands; null if they are not all known. */
     folders: nullable(list(text, COMMAND_FOLDERS_MAX)),
-    /** Those of the commands in `uncached`, in the same order. */
-    uncachedFolders: list(nullable(text), UNCACHED_COMMANDS_MAX),
   }),
 )
 /** A build's commands, and what decides whether other machines may see them. */
@@ -105,6 +98,5 @@ function toRecorded({
     })),
     hasPrivate,
     folders: folders === undefined ? null : [...folders],
-    uncachedFolders: uncached.map(({ cwd }) => cwd ?? null),
   }
 }

@@ -162,24 +162,22 @@ function seenByPeers(history: History, marked = resolve('/unrelated')) {
   const shared = withoutPrivate({ history, running: () => [], privacy })
   const commands = shared.commands(history.build('b') ?? assert.fail())
   assert.equal(shared.history.build('b') === undefined, commands === undefined)
-  return commands?.uncached.map(({ command, cause }) => [command, cause])
+  return commands && [commands.count, ...commands.uncached]
 }
 
 test('a private command hides its build from other machines, also after a restart', async (t) => {
   const { database, history, add, build, why } = node(t)
   await build({ commands: [{ reason: 'changed', cause: '/secret/a' }] })
-  assert.deepEqual(seenByPeers(history), [['sh libtool', null]])
+  assert.deepEqual(seenByPeers(history), [1], 'they see the count, and no command line')
   add({ isPrivate: true })
   assert.equal(seenByPeers(history), undefined)
   assert.equal(seenByPeers(node(t, { database }).history), undefined)
   assert.equal((await why()).commands?.count, 2)
 })
 
-test('a later marker hides the commands that name its project, and the builds that ran one there', async (t) => {
+test('a later marker hides the builds that ran a command in its project', async (t) => {
   const { history, build } = node(t)
-  const ran = (command: string) => ({ command, reason: 'first-run' }) as const
-  await build({ commands: [ran('gen a'), ran('gen -I../named/x'), { cwd: resolve('/entered') }] })
-  assert.equal(seenByPeers(history)?.length, 2)
-  assert.deepEqual(seenByPeers(history, resolve('/named')), [['gen a', null]])
+  await build({ commands: [{ command: 'gen a', reason: 'first-run' }, { cwd: resolve('/entered') }] })
+  assert.deepEqual(seenByPeers(history), [2])
   assert.equal(seenByPeers(history, resolve('/entered')), undefined)
 })
