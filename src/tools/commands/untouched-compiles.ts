@@ -5,13 +5,14 @@ import { CACHE_COMMANDS_VARIABLE, PRELOAD_VARIABLE } from '../../base/launcher/l
 import type { Planned, Untouched } from '../../contract/tool.ts'
 import type { Call } from '../../execution/calls/call.ts'
 
-/** A compile that its own tool would run untouched, such as one of HIP, is cached like any other command. */
+/** A call that its own tool would run untouched, such as a compile of HIP or a quick link, is cached like any other command. */
 export function asCommand(
   launcherPath: string | undefined,
   { hello, env }: Call,
   planned: Planned | Untouched,
 ): Planned | Untouched {
-  if (planned.kind !== 'untouched' || !planned.isCompile || planned.split || planned.runLocally) return planned
+  if (planned.kind !== 'untouched' || planned.split || planned.runLocally) return planned
+  if (planned.isProbe || !(planned.isCompile || planned.isLink)) return planned
   if (hello.commandTracer !== undefined || parseSwitch(env.get(CACHE_COMMANDS_VARIABLE)) !== true) return planned
   const [runner, library] = [join(dirname(launcherPath ?? '/'), 'run-command'), env.get(PRELOAD_VARIABLE)]
   if (library === undefined || !existsSync(runner)) return planned
