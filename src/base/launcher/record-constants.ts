@@ -6,7 +6,7 @@ export const RECORD_FORMAT = 3
 export const RECORD_VERSIONS_MAX = 4
 /** A source of LLVM takes 100 KB. */
 export const RECORD_MAX_BYTES = 16 * 1024 * 1024
-/** The node hashes several times as fast as a launcher, so it gets the calls with more new input than this. */
+/** Except on x86-64, the node hashes several times as fast as a launcher. So it gets the calls with more new input than this. */
 export const RECORD_HASHED_MAX_BYTES = 64 * 1024 * 1024
 
 /**

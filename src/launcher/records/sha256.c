@@ -2,6 +2,11 @@
 
 #include <string.h>
 
+#ifdef __x86_64__
+#include <cpuid.h>
+#include <immintrin.h>
+#endif
+
 /* The first 32 bits of the fractional parts of the first primes' square roots and cube roots. */
 static const uint32_t INITIAL[8] = {
     0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19,
@@ -37,6 +42,47 @@ static void add_block(uint32_t state[8], const unsigned char *block) {
   state[0] += a, state[1] += b, state[2] += c, state[3] += d, state[4] += e, state[5] += f, state[6] += g, state[7] += h;
 }
 
+#ifdef __x86_64__
+/* In a virtual machine, asking the processor takes as long as hashing this much without its help. */
+enum { WORTH_ASKING_BYTES = 4096 };
+
+static bool has_sha_instructions(void) {
+  static int known = -1;
+  unsigned eax, ebx, ecx, edx;
+  if (known < 0) known = __get_cpuid_count(7, 0, &eax, &ebx, &ecx, &edx) && (ebx & bit_SHA) != 0;
+  return known;
+}
+
+/* Each step does four rounds, and extends the message schedule by four words. See Intel's manual for SHA256RNDS2. */
+__attribute__((target("sha,ssse3"))) static void add_block_in_hardware(uint32_t state[8], const unsigned char *block) {
+  const __m128i big_endian = _mm_set_epi8(12, 13, 14, 15, 8, 9, 10, 11, 4, 5, 6, 7, 0, 1, 2, 3);
+  __m128i w[4];
+  for (int i = 0; i < 4; i++) w[i] = _mm_shuffle_epi8(_mm_loadu_si128((const void *)(block + 16 * i)), big_endian);
+  __m128i abef = _mm_set_epi32((int)state[0], (int)state[1], (int)state[4], (int)state[5]);
+  __m128i cdgh = _mm_set_epi32((int)state[2], (int)state[3], (int)state[6], (int)state[7]);
+  for (int t = 0; t < 64; t += 4) {
+    __m128i sums = _mm_add_epi32(w[0], _mm_loadu_si128((const void *)(ROUND_CONSTANTS + t)));
+    cdgh = _mm_sha256rnds2_epu32(cdgh, abef, sums);
+    abef = _mm_sha256rnds2_epu32(abef, cdgh, _mm_srli_si128(sums, 8));
+    __m128i next = _mm_sha256msg2_epu32(_mm_add_epi32(_mm_sha256msg1_epu32(w[0], w[1]), _mm_alignr_epi8(w[3], w[2], 4)), w[3]);
+    w[0] = w[1], w[1] = w[2], w[2] = w[3], w[3] = next;
+  }
+  uint32_t feba[4], hgdc[4];
+  memcpy(feba, &abef, sizeof feba);
+  memcpy(hgdc, &cdgh, sizeof hgdc);
+  state[0] += feba[3], state[1] += feba[2], state[4] += feba[1], state[5] += feba[0];
+  state[2] += hgdc[3], state[3] += hgdc[2], state[6] += hgdc[1], state[7] += hgdc[0];
+}
+#endif
+
+static void add_next_block(struct sha256 *hash, const unsigned char *block) {
+#ifdef __x86_64__
+  if (hash->length >= WORTH_ASKING_BYTES && has_sha_instructions()) add_block_in_hardware(hash->state, block);
+  else
+#endif
+    add_block(hash->state, block);
+}
+
 struct sha256 begin_sha256(void) {
   struct sha256 hash = {.length = 0};
   memcpy(hash.state, INITIAL, sizeof INITIAL);
@@ -46,8 +92,9 @@ struct sha256 begin_sha256(void) {
 void add_to_sha256(struct sha256 *hash, const void *bytes, size_t count) {
   for (const unsigned char *at = bytes; count > 0;) {
     size_t held = hash->length % sizeof hash->block, room = sizeof hash->block - held, taken = count < room ? count : room;
-    memcpy(hash->block + held, at, taken);
-    if (taken == room) add_block(hash->state, hash->block);
+    bool is_whole_block = taken == sizeof hash->block;
+    if (!is_whole_block) memcpy(hash->block + held, at, taken);
+    if (taken == room) add_next_block(hash, is_whole_block ? at : hash->block);
     hash->length += taken, at += taken, count -= taken;
   }
 }
