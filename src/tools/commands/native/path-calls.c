@@ -17,6 +17,10 @@
 #include "streams.h"
 #include "verdict.h"
 
+#ifndef RENAME_EXCHANGE /* Older versions of musl lack it. */
+#define RENAME_EXCHANGE 2
+#endif
+
 /* glibc's loader looks for this file in every program. */
 static const char OF_GLIBC[] = "/etc/ld.so.preload";
 static long programs_without_glibc;
