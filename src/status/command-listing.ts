@@ -54,6 +54,9 @@ const REASONS: Readonly<Record<CommandReason, CommandReasonText>> = {
     remedy: 'A result is reused once two runs have agreed, so the first hit comes in the third build.',
   },
   'second-run': { why: 'this was its second run with these inputs; both agreed, so its result is now in the cache' },
+  'changing-inputs': {
+    why: 'its inputs change in every build, as when it uses a program that holds the time of its own build',
+  },
   differs: {
     why: 'an earlier run with the same inputs gave other outputs',
     remedy:

@@ -5,6 +5,7 @@ import { getOrInsert } from '../../base/collections/memoize.ts'
 export const COMMAND_REASONS = [
   'first-run', // No earlier run with these inputs is known, or it ended less than a second before.
   'second-run', // It has agreed with an earlier run, so its result is stored now.
+  'changing-inputs', // Its inputs were new in the last build and are new again, so it was not observed.
   'differs', // An earlier run with these inputs gave other outputs.
   'too-quick',
   'failed',

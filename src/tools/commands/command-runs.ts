@@ -8,7 +8,7 @@ import { identifyRun, type ObservedRun } from './identify-run.ts'
 import { innerFacts } from './inner-calls.ts'
 import { type AboutCommand, BUILD_TOOL, type Outcome, type ReportedRun } from './messages.ts'
 import { NamedVariables } from './named-variables.ts'
-import { readListRecord, type UnobservedKind, unobservedName, writeUnobservedRecord } from './records.ts'
+import { readListRecord, type Unobserved, unobservedName, writeUnobservedRecord } from './records.ts'
 import { type Refusal, readOutputs } from './run-outputs.ts'
 import { type IdentifiedRun, storeRun } from './store-run.ts'
 
@@ -52,7 +52,8 @@ export class CommandRuns {
     const counted = jobs.expect(call.options.build)
     const finish = async () => {
       const { reason, cause = '' }: Refusal = 'reason' in run ? run : await storeRun(this.#components, run)
-      this.noteRun(outcome, call, { reason, cause, cpuMs: outcome.cpuMs })
+      const looked = 'key' in run ? run.key : outcome.looked // Where the next lookup ends, if the inputs stay.
+      this.noteRun({ ...outcome, looked }, call, { reason, cause, cpuMs: outcome.cpuMs })
     }
     const failed = (error: unknown) => log.warn('a command could not be stored', { why: messageOf(error) })
     cache.expectStore(finish().catch(failed).finally(counted))
@@ -91,34 +92,37 @@ export class CommandRuns {
         isPrivate,
       })
     }
-    if (isEarlier) records.use('records', unobservedName(about.name))
-    else if (HARMLESS.has(reason)) this.#observeAgain(about, call, run)
+    const hasNewInputs = reason === 'changing-inputs' || (reason === 'first-run' && about.lists.length > 0)
+    if (hasNewInputs) this.#waitForSameInputs(about, cpuMs)
+    else if (isEarlier) records.use('records', unobservedName(about.name))
+    else if (HARMLESS.has(reason)) this.observeAgain(about, call.options.recache)
     else this.#refuse(about, run)
   }
 
-  #observeAgain({ name }: AboutCommand, { options }: Call, run: ReportedRun): void {
+  /** Ends a command's pause. With `isForced`, that is done for any reason that keeps it from being observed. */
+  observeAgain({ name, isPaused }: AboutCommand, isForced = false): void {
     this.#refusals.delete(name)
-    if (options.recache && this.#components.records.read(unobservedName(name)) !== undefined)
-      this.#leaveUntouched(name, 0, run)
+    if (isPaused || (isForced && this.#components.records.read(unobservedName(name)) !== undefined))
+      this.#leaveUntouched(name, 0, { kind: 'unobserved', run: { reason: 'cache-off', cause: '', cpuMs: 0 } })
+  }
+
+  /** A lookup shows whether the inputs have changed once more, and costs far less than observing. */
+  #waitForSameInputs({ name, looked }: AboutCommand, cpuMs: number): void {
+    const run = { reason: 'changing-inputs', cause: '', cpuMs } as const
+    this.#leaveUntouched(name, UNOBSERVED_MS, { kind: 'paused', run, observedAt: looked })
   }
 
   #refuse({ name, lists }: AboutCommand, run: ReportedRun): void {
     // With a list of inputs, it has been cacheable before. A generator may just have had nothing to do.
     const mayPass = run.reason !== 'differs' && (lists.length > 0 || PASSING.has(run.reason))
     const refusals = (this.#refusals.get(name) ?? 0) + 1
-    if (!mayPass) this.#leaveUntouched(name, UNOBSERVED_MS, run)
-    else if (refusals === REFUSALS_MAX) this.#leaveUntouched(name, PAUSE_MS, run, 'paused')
+    if (!mayPass) this.#leaveUntouched(name, UNOBSERVED_MS, { kind: 'unobserved', run })
+    else if (refusals === REFUSALS_MAX) this.#leaveUntouched(name, PAUSE_MS, { kind: 'paused', run })
     this.#refusals.set(name, refusals % REFUSALS_MAX)
   }
 
-  #leaveUntouched(
-    name: AboutCommand['name'],
-    forMs: number,
-    run: ReportedRun,
-    kind: UnobservedKind = 'unobserved',
-  ): void {
+  #leaveUntouched(name: AboutCommand['name'], forMs: number, how: Omit<Unobserved, 'untilMs'>): void {
     const { clock, cache } = this.#components
-    const period = { fromMs: 0, untilMs: clock.wallTime() + forMs }
-    cache.expectStore(writeUnobservedRecord(this.#components, name, period, run, kind))
+    cache.expectStore(writeUnobservedRecord(this.#components, name, { ...how, untilMs: clock.wallTime() + forMs }))
   }
 }

@@ -41,8 +41,10 @@ export function commandCache(given: CommandComponents): CommandCache {
     readReport(line, batch) {
       if (!line.startsWith(COMMAND_REPORT)) return false
       const report = parseJson(line.slice(COMMAND_REPORT.length))
-      if (isReport(report) && report.hit) noteHit(components, report, report.hit, batch)
-      else if (isReport(report) && report.ran) runs.noteRun(report, callOfCommand(components, report), report.ran)
+      if (!isReport(report)) return true
+      if (report.ran) runs.noteRun(report, callOfCommand(components, report), report.ran)
+      else runs.observeAgain(report)
+      if (report.hit) noteHit(components, report, report.hit, batch)
       return true
     },
   }

@@ -35,6 +35,8 @@ const isAboutCommand = fields({
   /** Where its lookup is, and the keys of the lists that have led there. */
   looked: isKey,
   lists: list(isKey, COMMAND_RECORDS_MAX),
+  /** Whether it has a record of the kind `paused`. */
+  isPaused: flag,
   /** The start of its command line. */
   command: text,
   cwd: cleanText,

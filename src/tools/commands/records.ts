@@ -23,8 +23,8 @@ import { ALWAYS, type Period } from './periods.ts'
 //
 //   list        a block of inputs, and a flag that only the node reads
 //   result      a block of paths that must not exist, the summary for the report of a hit, and the effects
-//   unobserved  the summary for the report
-//   paused      the same, for a command that is still looked up
+//   unobserved  an empty text, and the summary for the report
+//   paused      the same for a command that is still looked up. The text may be a key at which it is observed after all.
 //
 // An effect has a kind, a path, a mode, a block of bytes, and the path of a blob. If that is not empty, its size and CRC-32
 // follow, and it has the bytes. For a message, the mode is the descriptor.
@@ -99,18 +99,27 @@ export function unobservedName(name: Sha256Hex): Sha256Hex {
   return sha256(`${name}\0unobserved\0`)
 }
 
-export type UnobservedKind = 'unobserved' | 'paused'
+export interface Unobserved {
+  readonly kind: 'unobserved' | 'paused'
+  readonly untilMs: number
+  /** Says why. */
+  readonly run: ReportedRun
+  readonly observedAt?: Sha256Hex
+}
 
-/** Has a command run untouched during a period. `run` says why. */
+/** Has a command run untouched for a while. */
 export function writeUnobservedRecord(
   components: CommandRecordsComponents,
   name: Sha256Hex,
-  period: Validity['period'],
-  run: ReportedRun,
-  kind: UnobservedKind,
+  { kind, untilMs, run, observedAt }: Unobserved,
 ): Promise<boolean> {
-  return write(components, unobservedName(name), { period, states: statesOf(components, []) }, (writer) =>
-    writer.u8(RECORD_KINDS[kind]).text(`"ran":${JSON.stringify({ ...run, isEarlier: true })}`),
+  const validity = { period: { fromMs: 0, untilMs }, states: statesOf(components, []) }
+  const summary = `"ran":${JSON.stringify({ ...run, isEarlier: true })}`
+  return write(components, unobservedName(name), validity, (writer) =>
+    writer
+      .u8(RECORD_KINDS[kind])
+      .text(observedAt ?? '')
+      .text(summary),
   )
 }
 

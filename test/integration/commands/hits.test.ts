@@ -113,6 +113,21 @@ test('a command runs again after a change to any kind of input, and hits when th
   await project.expect(INPUTS.length)
 })
 
+test('a command whose inputs change in every build is observed again when they stay the same', { skip }, async () => {
+  const project = new CommandProject(root, mesh, [{ name: 'copy', script: 'cat in > out' }])
+  const reasonsWith = async (...inputs: readonly string[]) => {
+    const reasons: string[] = []
+    for (const input of inputs) {
+      await waitForNextRun()
+      reasons.push((await project.ours({ change: () => `echo ${input} > in` })).reasons[0] ?? 'hit')
+    }
+    return reasons
+  }
+  assert.deepEqual(await reasonsWith('a', 'b', 'c'), ['first-run', 'first-run', 'changing-inputs'])
+  assert.deepEqual(await reasonsWith('d', 'd', 'd', 'd'), ['changing-inputs', 'first-run', 'second-run', 'hit'])
+  assert.deepEqual(await reasonsWith('e', 'd', 'f'), ['first-run', 'hit', 'first-run'])
+})
+
 test('a compile within a command goes to a peer, and the command then hits without it', { skip }, async () => {
   const project = new CommandProject(root, mesh, [
     { name: 'compile', setup: `${SOURCE}; echo 'int other;' >> a.c`, script: COMPILE },

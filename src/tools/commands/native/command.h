@@ -31,6 +31,7 @@ extern struct command {
   struct key looked;
   /* The keys of the lists that have led there. Ends with NULL. */
   char *lists[COMMAND_RECORDS_MAX + 1];
+  bool is_paused;
   mode_t umask;
   double began_ms;
 } command;

@@ -125,7 +125,9 @@ bool look_up(void) {
   bool may_replay = !is_on("HG_VERIFY") && !is_off(mode);
   struct key name = derived_key(&command.name, "unobserved");
   struct record unobserved = may_replay ? read_record(&name) : (struct record){0};
+  command.is_paused = unobserved.kind == RECORD_PAUSED;
   if (unobserved.kind != RECORD_UNOBSERVED && !follow_records(may_replay)) return false;
-  if (unobserved.kind != 0) report_from_record(take_text(&unobserved.rest));
-  return unobserved.kind == 0;
+  if (unobserved.kind == 0 || strcmp(take_text(&unobserved.rest), command.looked.hex) == 0) return true;
+  report_from_record(take_text(&unobserved.rest));
+  return false;
 }

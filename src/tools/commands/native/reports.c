@@ -63,6 +63,7 @@ static struct bytes begin_message(char *const *variables) {
   put_member(&json, "name", command.name.hex);
   put_member(&json, "looked", command.looked.hex);
   put_texts(&json, "lists", command.lists);
+  put_plain(&json, text("\"isPaused\":%s,", command.is_paused ? "true" : "false"));
   put_member(&json, "command", shown_command());
   put_member(&json, "cwd", command.cwd);
   put_texts(&json, "env", variables);
