@@ -128,6 +128,16 @@ test('a command whose inputs change in every build is observed again when they s
   assert.deepEqual(await reasonsWith('e', 'd', 'f'), ['first-run', 'hit', 'first-run'])
 })
 
+test('an observed command sees the cores that it sees plainly, also after the tracer has left', { skip }, async () => {
+  const allowed = 'sed -n "s/^Cpus_allowed_list://p" /proc/$$/status'
+  const project = new CommandProject(root, mesh, [
+    { name: 'asks', script: 'for i in $(seq 50); do nproc; (nproc); done > out' },
+    { name: 'chooses', script: `taskset -c $(taskset -cp $$ | grep -o '[0-9]*$') sh -c 'cat /dev/null; nproc' > out` },
+    { name: 'is no longer observed', script: `${allowed} > /dev/null; ${allowed} > out` },
+  ])
+  assert.deepEqual((await project.expect(0)).reasons.toSorted(), ['first-run', 'first-run', 'outside-input'])
+})
+
 test('a compile within a command goes to a peer, and the command then hits without it', { skip }, async () => {
   const project = new CommandProject(root, mesh, [
     { name: 'compile', setup: `${SOURCE}; echo 'int other;' >> a.c`, script: COMPILE },

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "../../../launcher/text.h"
+#include "cores.h"
 #include "facts.h"
 #include "path-calls.h"
 #include "streams.h"
@@ -158,5 +159,6 @@ void handle_call(struct thread *thread) {
   if (rule == NULL || !(rule->action == READ || writes(rule->action))) thread->known_fd = -1;
   thread->rule = !has_begun ? NULL : thread->is_launcher ? rule_in_launcher(thread, rule) : rule;
   memcpy(thread->args, stop.args, sizeof stop.args);
+  note_call_for_cores(thread, rule);
   if (thread->rule != NULL) before_call(thread);
 }

@@ -24,7 +24,7 @@ static const int HARMLESS_CALLS[] = {
   SYS_get_mempolicy, SYS_getcwd, SYS_fchdir, SYS_ppoll, SYS_pselect6, SYS_epoll_create1, SYS_epoll_ctl, SYS_epoll_pwait,
   NR_EPOLL_PWAIT2, SYS_eventfd2, SYS_signalfd4, SYS_timerfd_create, SYS_timerfd_settime, SYS_timer_create, SYS_timer_settime,
   SYS_timer_delete, SYS_setitimer, SYS_getitimer, SYS_sigaltstack, SYS_rt_sigsuspend, SYS_rt_sigtimedwait, SYS_rt_sigpending,
-  SYS_sched_yield, SYS_sched_setaffinity, SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_get_priority_max,
+  SYS_sched_yield, SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_get_priority_max,
   SYS_sched_get_priority_min, SYS_getpriority, SYS_setpriority, SYS_getcpu, SYS_set_robust_list, SYS_set_tid_address,
   SYS_rseq, SYS_prctl, SYS_gettid, SYS_exit, SYS_exit_group, SYS_restart_syscall, SYS_prlimit64, SYS_getrlimit, SYS_setrlimit,
   SYS_sysinfo, SYS_uname, SYS_getrusage, SYS_times, SYS_pipe2, SYS_socketpair, SYS_shutdown, SYS_getsockname,
@@ -63,6 +63,7 @@ static const struct rule RULES[] = {
   [SYS_clone] = {.action = CLONE}, [NR_CLONE3] = {.action = CLONE3}, [SYS_kill] = {.action = SIGNAL},
   [SYS_tkill] = {.action = SIGNAL}, [SYS_tgkill] = {.action = SIGNAL}, [SYS_socket] = {.action = SOCKET},
   [SYS_connect] = {.action = CONNECT}, [SYS_sched_getaffinity] = {.action = COUNT_CORES}, [SYS_flock] = {.action = LOCK},
+  [SYS_sched_setaffinity] = {.action = CHOOSE_CORES},
   [SYS_ptrace] = {.action = DEBUG}, [NR_IO_URING_SETUP] = {.action = SET_UP_RING}, [NR_IO_URING_ENTER] = {ENTER_RING, .fd = 1},
 #ifdef __x86_64__
   [SYS_readlink] = {FIND, .path = 1, .last = KEEP_LINK}, [SYS_stat] = {EXAMINE, .path = 1}, [SYS_access] = {EXAMINE, .path = 1},

@@ -23,3 +23,7 @@ struct thread *thread_of(pid_t id) {
 }
 
 void forget_thread(struct thread *thread) { *thread = threads[--thread_count]; }
+
+void for_each_thread(void (*visit)(struct thread *)) {
+  for (size_t i = 0; i < thread_count; i++) visit(&threads[i]);
+}

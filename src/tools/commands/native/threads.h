@@ -12,6 +12,8 @@ struct thread {
   bool is_launcher, has_untraced_children;
   /* The call that it is in, and the entries that this names. `rule` is NULL if the call is of no interest. */
   bool is_in_call;
+  /* Whether that call tells or passes on the cores that the thread may run on. */
+  bool call_uses_cores, is_bound;
   const struct rule *rule;
   uint64_t args[6];
   struct entry *first, *second;
@@ -32,6 +34,7 @@ static inline uint64_t argument(const struct thread *thread, position at) { retu
 struct thread *thread_of(pid_t id);
 void forget_thread(struct thread *thread);
 
+void for_each_thread(void (*visit)(struct thread *thread));
 bool is_traced_thread(pid_t id);
 
 #endif

@@ -14,6 +14,7 @@
 #include "../../../observer/supervisor.h"
 #include "../../../observer/system-calls.h"
 #include "calls.h"
+#include "cores.h"
 #include "facts.h"
 #include "inner-calls.h"
 #include "outcome.h"
@@ -55,6 +56,7 @@ static void handle_end(pid_t program, struct thread *thread) {
     if (verdict->cpu_ms < COMMAND_CPU_MIN_MS) give_up("too-quick", "");
     if (ended != started) give_up("outlives", "");
   }
+  if (thread->is_launcher || thread->id == program) release_cores();
   if (thread->is_launcher) end_inner_call(thread);
   if (thread->id == program) {
     report_outcome(verdict->cpu_ms);
@@ -97,6 +99,7 @@ static void handle_stop(struct thread *thread, int status) {
   else if (event == PTRACE_EVENT_EXEC) handle_exec(thread);
   else if (event != 0 && event != PTRACE_EVENT_STOP) started++;
   else if (event == 0) restart_unless_handled(thread);
+  bind_to_own_core(thread);
   if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) ptrace(PTRACE_LISTEN, thread->id, NULL, NULL);
   else ptrace(PTRACE_SYSCALL, thread->id, NULL, (void *)(long)(is_call || event != 0 ? 0 : signal));
 }
@@ -116,6 +119,7 @@ static void follow(pid_t program) {
     } else {
       handle_end(program, thread_of(change.si_pid));
     }
+    release_cores_if_due();
   }
 }
 

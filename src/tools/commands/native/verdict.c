@@ -4,6 +4,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "cores.h"
+
 struct verdict *verdict;
 
 bool share_verdict(void) {
@@ -15,5 +17,6 @@ bool share_verdict(void) {
 void give_up(const char *reason, const char *cause) {
   snprintf(verdict->cause, sizeof verdict->cause, "%s", cause);
   snprintf(verdict->reason, sizeof verdict->reason, "%s", reason);
+  release_cores();
   _exit(0);
 }
