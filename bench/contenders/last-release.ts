@@ -9,11 +9,11 @@ import { DAEMON_MAX_MS } from './daemons.ts'
 import { hybridgrid, startNodes } from './hybridgrid.ts'
 import { warmNodes } from './warm-nodes.ts'
 
-/** A built checkout of the last release, which is made on first use and kept. */
-export async function releasedCheckout(): Promise<string> {
-  const kept = join(cacheFolder(), `hybridgrid-${LAST_RELEASE.commit}`)
+/** A built checkout of a release, which is made on first use and kept. */
+export async function releasedCheckout(commit: string = LAST_RELEASE.commit): Promise<string> {
+  const kept = join(cacheFolder(), `hybridgrid-${commit}`)
   if (existsSync(kept)) return kept
-  const built = await buildReleased(LAST_RELEASE.commit)
+  const built = await buildReleased(commit)
   rmSync(join(built, 'node_modules'), { recursive: true }) // Only its build needs them.
   mkdirSync(cacheFolder(), { recursive: true })
   await copyTree(built, `${kept}.${process.pid}`)

@@ -2,6 +2,7 @@ import type { SuiteDescription } from '../document/bench-document.ts'
 import type { MainSuite } from '../main-suites/main-suite.ts'
 import type { Suite } from '../suite.ts'
 import { bucketSuite } from './bucket.ts'
+import { buildStartSuite } from './build-start.ts'
 import { commandsSuite } from './commands.ts'
 import { cudaSuite } from './cuda.ts'
 import { DESK_SUITES } from './desk.ts'
@@ -28,6 +29,7 @@ export const OTHER_SUITES: readonly Suite[] = [
   sending,
   warmRebuild,
   noPeers,
+  buildStartSuite,
   memory,
   worktree,
   firstHitsSuite,

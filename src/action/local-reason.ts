@@ -1,4 +1,5 @@
 import { printable } from '../base/data/printable.ts'
+import { NODE_STARTING } from '../base/launcher/launcher-constants.ts'
 
 /** How the CLI and the web page explain a reason. */
 export interface ReasonText {
@@ -226,6 +227,12 @@ export const COMMON_REASONS = {
     brief: 'node did not answer',
     counted: 'while the node did not answer',
     remedy: 'The node was stopped or overloaded. Check the free memory and `hg node logs`.',
+  },
+  'node-starting': {
+    why: 'the node on this machine was still starting, and the compile was too quick to wait for it',
+    brief: 'node was starting',
+    counted: NODE_STARTING,
+    remedy: 'No action needed: waiting for the node would have taken longer.',
   },
   'write-failed': {
     why: 'its output could not be written',

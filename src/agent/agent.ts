@@ -107,6 +107,18 @@ function recordGivenUp(components: AgentComponents, call: LauncherCall): void {
   record(components, call, planned, { kind: 'finished', place: { at: 'local', reason } })
 }
 
+/** Records a call that has run without the node, like one that the node has left untouched. */
+export function recordEarlyCall(components: AgentComponents, call: LauncherCall, exitCode: number): void {
+  const { describe, privacy, namedPaths } = components
+  const reason = 'node-starting'
+  const planned = { ...describe(call), kind: 'untouched', reason, light: false } as const
+  const outputs = outputsOf(namedPaths(call.hello.compiler, call.hello.args), planned)
+  const outputsEnded = privacy.trackOutputs(call, outputs, 'written')
+  const isPrivate = privacy.ofJob({ call }) !== undefined
+  const finished = { kind: 'finished', place: { at: 'local', reason }, exitCode } as const
+  record(components, call, { ...planned, isPrivate: outputsEnded() || isPrivate }, finished)
+}
+
 type CallEnd = Pick<ServedCall, 'finished' | 'isPrivate'>
 
 /** Resolves to the call's outcome, if it was one job. */

@@ -16,6 +16,8 @@ export interface BuildStarter {
   remember(build: unknown): void
   /** Starts a recorded build again. Sends the launcher nothing if the build is new or anything has changed. */
   serve(launcher: BuildLauncher, answer: (name: string, args: unknown) => Promise<unknown>): Promise<void>
+  /** The builds that launchers may start without a node, if there are any. `settings` are the node's `settingsOfRecords`. */
+  forLaunchers(settings: string): Uint8Array | undefined
   /** Saves the records. */
   stop(): Promise<void>
 }

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
 import { namesIn } from '../base/files/names-in.ts'
 import { privateFolder } from '../base/files/private-folder.ts'
+import { STARTING_FOLDER } from '../base/launcher/launcher-constants.ts'
 import { DIGESTS_NAME, REPORTS_NAME, STATE_NAME } from '../base/launcher/record-constants.ts'
 import { FORMAT_VERSIONS } from '../base/state/format-versions.ts'
 import { compilersRoots } from './wrappers/compilers-root.ts'
@@ -58,6 +59,7 @@ const STATE = new Set([
   ...Object.keys(FORMAT_VERSIONS).filter((name) => !name.includes(' ')), // Those with a space describe a file.
   DIGESTS_NAME,
   REPORTS_NAME,
+  STARTING_FOLDER,
   STATE_NAME,
   'agent.sock',
   'compilers',

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { agentFolders } from '../base/launcher/agent-connection.ts'
 import { silentLog } from '../base/log.ts'
 import { stateFile } from '../base/state/state-files.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
@@ -6,6 +7,7 @@ import { RESULT_RULES_FILE, ResultRules } from '../cache/result-rules.ts'
 import type { MaintenanceProgress, MaintenanceTask } from '../cache/store/cache-maintenance.ts'
 import { systemDisk } from '../cache/store/system-disk.ts'
 import { newerDirectoryFormat, refuseNewerFormat } from '../node/settings/stored-formats.ts'
+import { withdrawState } from '../repeats/published-state.ts'
 import { type CacheStatus, idleCacheStatus, isCacheStatus, isMaintenanceProgress } from '../status/cache-listing.ts'
 import type { Context } from './command.ts'
 import { noNode } from './exit-codes.ts'
@@ -59,6 +61,7 @@ export async function withStoppedCache<T>(context: Context, work: (stopped: Stop
   // No size limit: the node may have been started with a larger one, and these commands must not evict anything.
   const init = { folder: join(stateDirectory, 'cache'), maxBytes: Number.POSITIVE_INFINITY }
   return asDirectoryOwner(stateDirectory, async () => {
+    for (const folder of agentFolders(stateDirectory)) withdrawState(folder) // The rules for results may change.
     const file = stateFile(silentLog, stateDirectory, RESULT_RULES_FILE)
     const rules = new ResultRules({ clock, log: silentLog, file })
     const beforeClear = (keys: readonly string[]) => rules.clear(keys)

@@ -241,6 +241,24 @@ bool describe_call(struct bytes *description, const struct call *call) {
   return true;
 }
 
+char **build_variables(void) {
+  static const char *const NAMES[] = BUILD_VARIABLES;
+  static char *variables[sizeof NAMES / sizeof *NAMES];
+  char **next = variables;
+  for (const char *const *name = NAMES; *name != NULL; name++)
+    if (getenv(*name) != NULL) *next++ = text("%s=%s", *name, getenv(*name));
+  *next = NULL;
+  return variables;
+}
+
+bool put_brief_hello(struct bytes *frame, const struct call *call) {
+  begin_frame(frame, HELLO);
+  if (!put_call(frame, call, 0, file_view())) return false;
+  put_list(frame, build_variables());
+  end_frame(frame);
+  return true;
+}
+
 static char *record_entry;
 
 void name_record_in_hello(char *entry) { record_entry = entry; }

@@ -44,6 +44,12 @@ int stream_flags(int wanted);
 /* Adds what names a call's record: its command line, directory and umask. */
 bool describe_call(struct bytes *description, const struct call *call);
 
+/* The entries of our environment that lead a call to its build and say where its data may go. They hold no secret. */
+char **build_variables(void);
+
+/* Makes the frame of a hello that has only those variables. */
+bool put_brief_hello(struct bytes *frame, const struct call *call);
+
 /* Sets the entry by which the hello names the call's record. */
 void name_record_in_hello(char *entry);
 

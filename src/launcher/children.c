@@ -80,6 +80,11 @@ char **changed_environment(char **changes) {
   return changed;
 }
 
+bool is_set_after(const char *name, char **changes) {
+  while (*changes != NULL && !is_changed_by(*changes, name)) changes++;
+  return *changes != NULL || getenv(name) != NULL;
+}
+
 /*
  * Sets up one output stream of a child. For a captured stream, `read_end` receives our end of the pipe and `write_end` the
  * child's.

@@ -18,7 +18,7 @@ struct run {
   char **argv;
   /* NAME=value sets, NAME unsets. */
   char **env;
-  /* The file to run in place of argv[0], or NULL. Only the spawner sets it. */
+  /* The file to run in place of argv[0], or NULL. */
   char *executable;
 };
 
@@ -33,6 +33,9 @@ struct rusage;
 
 /* Our environment with these changes: NAME=value sets, NAME unsets. The array is new; the strings are not copied. */
 char **changed_environment(char **changes);
+
+/* Whether a variable is set in our environment, or by one of these changes. */
+bool is_set_after(const char *name, char **changes);
 
 /* Reports a child's exit to the agent. Returns false if the connection is lost. */
 bool report_end(uint32_t number, int status, const struct rusage *usage);

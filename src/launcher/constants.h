@@ -2,6 +2,7 @@
 #ifndef HG_CONSTANTS_H
 #define HG_CONSTANTS_H
 
+#define BUILD_ID_BYTES 8
 #define CACHE_COMMANDS_VARIABLE "HG_CACHE_COMMANDS"
 #define CALL_VARIABLE "HG_WRAPPER_CALL"
 #define COMMAND_ENTRY "HG_COMMAND_TRACER="
@@ -17,19 +18,29 @@
 #define LIBRARY_VARIABLE "HG_WRAPPER_LIBRARY"
 #define LOADER_FILE "loader"
 #define LOCAL_SLOTS_EXTRA 1
+#define NODE_STARTING "while the node was starting"
+#ifndef NODE_START_MS
+#define NODE_START_MS 15000
+#endif
 #define NODE_STOPPED "the node stopped during the build; compiles ran locally while it was down"
 #define OWN_TRACER_NAME "hg-observer"
 #define PLUGIN_TRAPS_VARIABLE "HG_TRAPPED_PLUGIN_IMPORTS"
 #define PRELOAD_VARIABLE "HG_PRELOAD"
+#ifndef QUICK_CALL_MAX_MS
+#define QUICK_CALL_MAX_MS 500
+#endif
 #define RESTORE_OPTION "--restore-process-state"
 #define SOCKET_NAME "agent.sock"
 #define SPAWNER_OPTION "--spawn-for-node"
+#define STARTED_BUILD "started-build"
+#define STARTING_FOLDER "starting"
 #define STATE_VARIABLE "HG_PROCESS_STATE"
 #define TABLE_MARK "hg-written-here:"
 #define TABLE_MAX_BYTES 49152
 #define TERMINALS_VARIABLE "HG_CAPTURED_TERMINALS"
 #define TRACED_VIEW " traced"
 #define TRAPS_VARIABLE "HG_TRAPPED_IMPORTS"
+#define VOLATILE_VARIABLES {"_", "PWD", "OLDPWD", "SHLVL", "HG_TERMINAL_COLUMNS", NULL}
 #define WRAPPER_MARK "hg-stands-in"
 #define LAUNCHER_CHILDREN_MAX 8
 #define LAUNCHER_FILES_MAX 64
@@ -61,6 +72,7 @@
 #endif
 #define CONFIRMED_ANSWERS 4096
 #define DIGESTS_NAME "file-digests"
+#define EARLY_CALL_REPORT "ran\t"
 #define MARK_SLOTS 4096
 #define RECORDS_FOLDER "cache/records"
 #define RECORD_ENTRY "HG_CALL_RECORD="
@@ -83,6 +95,7 @@
 #define ARCHITECTURES {"aarch64", "alpha", "amd64", "arc", "arm", "avr", "bpf", "csky", "hexagon", "hppa", "i386", "i486", "i586", "i686", "ia64", "loongarch", "m68k", "microblaze", "mips", "msp430", "nios2", "or1k", "powerpc", "ppc", "riscv", "s390", "s390x", "sh", "sparc", "thumb", "wasm", "x86_64", "xtensa", NULL}
 #define BUILD_VARIABLES {"HG_REMOTE", "HG_MARKED_BUILD", "HG_MESH_KEY", "HG_PEER", "HG_CACHE_REMOTE_MODE", "HG_HOME", "HG_SOCKET_DIR", "HG_BUILD", "HG_NODE_STARTED", "HG_LAUNCHER_ACTIVE", "HG_CACHE", "HG_VERIFY", "HG_FALLBACK", "HG_COMPATIBLE", "HG_DEBUG_INFO", "HG_ALL_CORES", "HG_IGNORE_TRACER", "HG_VERBOSE", "HG_QUIET", NULL}
 #define RESTORED_VARIABLE "HG_VARIABLES_RESTORED"
+#define MARKER_NAME ".hybridgrid-local-only"
 #define C_COMPILER_NAMES {"cc", "gcc", "c++", "g++", "clang", "clang++", NULL}
 #define OTHER_COMPILER_NAMES {"rustc", "clippy-driver", "nvcc", NULL}
 #define ANALYZER_NAMES {"clang-scan-deps", "clang-tidy", NULL}

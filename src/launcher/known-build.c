@@ -10,6 +10,7 @@
 #include "agent-socket.h"
 #include "children.h"
 #include "descriptors.h"
+#include "early-build.h"
 #include "ending.h"
 #include "find-compiler.h"
 #include "constants.h"
@@ -19,6 +20,7 @@
 #include "progress-line.h"
 #include "received.h"
 #include "signals.h"
+#include "start-fifo.h"
 #include "text.h"
 #include "wire.h"
 
@@ -35,8 +37,6 @@ static void hide_progress(int signal) {
 }
 
 static void ignore(int signal) { (void)signal; }
-
-static void no_cleanup(void) {}
 
 /* After this timeout the build starts through Node, which is only slower. */
 enum { FIRST_ANSWER_MS = 1000 };
@@ -108,27 +108,42 @@ static enum next receive_next_step(struct run *run, int timeout_ms) {
 
 static const unsigned char LOST[] = "hybridgrid: " NODE_STOPPED "\n";
 
-static bool is_quiet(char **changes) {
-  bool quiet = getenv("HG_QUIET") != NULL;
-  for (char **change = changes; *change != NULL; change++)
-    quiet = quiet || strncmp(*change, "HG_QUIET=", strlen("HG_QUIET=")) == 0;
-  return quiet;
+/* Tells a node of a build that it has not started. It finds the build by the build's environment. */
+static bool send_running_build(struct call call, const char *tool, char **args, const struct run *run) {
+  char **own = environ;
+  call.tool = tool;
+  call.args = args;
+  environ = changed_environment(run->env);
+  bool is_sent = send_build(&call);
+  environ = own;
+  return is_sent;
 }
 
-/* Compiles may have gone to a node that started in mid-build. It finds the build by the build's environment. */
-static bool report_end_to_new_agent(struct call call, const struct run *run, int status, int64_t elapsed_ms) {
+/* Compiles may have gone to a node that started in mid-build. */
+static bool report_end_to_new_agent(const struct call *call, const struct run *run, int status, int64_t elapsed_ms) {
   disconnect_agent();
   discard_received();
   char *args[] = {text("%lld", (long long)elapsed_ms), WIFEXITED(status) ? text("%d", WEXITSTATUS(status)) : NULL, NULL};
-  call.tool = ENDED_BUILD;
-  call.args = args;
-  environ = changed_environment(run->env);
-  return connect_to_agent() && send_build(&call);
+  return connect_to_agent() && send_running_build(*call, ENDED_BUILD, args, run);
 }
 
-static _Noreturn void supervise_build(const struct call *call, const struct run *run) {
+/* Has the connected node take a running build on. It answers as for a known build, and so numbers the run. */
+static void report_start(const struct call *call, struct run *run, int64_t elapsed_ms) {
+  struct bytes args = {0};
+  put(&args, &(char *){text("%lld", (long long)elapsed_ms)}, sizeof(char *));
+  char **arg = call->args;
+  do put(&args, arg, sizeof *arg);
+  while (*arg++ != NULL);
+  struct run taken;
+  bool is_sent = send_running_build(*call, STARTED_BUILD, (char **)(void *)args.at, run);
+  if (is_sent && receive_next_step(&taken, LAUNCHER_SILENCE_MS) == NEXT_RUN) run->number = taken.number;
+  else disconnect_agent();
+  close_start_fifo();
+  flush_prints();
+}
+
+static _Noreturn void supervise_build(const struct call *call, const struct run *run, int64_t begun_ms) {
   struct rusage usage = {0};
-  int64_t begun_ms = now_ms();
   int status = await_build(&usage);
   /* The wait for uploads can be long, and no build is left to end. Signals that are pending were meant for the build. */
   forward_signals(ignore);
@@ -136,30 +151,50 @@ static _Noreturn void supervise_build(const struct call *call, const struct run 
   forward_signals(die_by_signal);
   struct run unused;
   bool is_reported =
-      report_end(run->number, status, &usage) || report_end_to_new_agent(*call, run, status, now_ms() - begun_ms);
+      report_end(run->number, status, &usage) || report_end_to_new_agent(call, run, status, now_ms() - begun_ms);
   if (!is_reported || receive_next_step(&unused, LAUNCHER_SILENCE_MS) == AGENT_GONE) {
     discard_prints();
-    if (!is_quiet(run->env)) buffer_print(STDERR_FILENO, LOST, sizeof LOST - 1);
+    if (!is_set_after("HG_QUIET", run->env)) buffer_print(STDERR_FILENO, LOST, sizeof LOST - 1);
   }
   flush_prints();
   exit_with_status(status);
 }
 
+/* The user does not wait for a node that is still starting. That learns of the build afterwards, for its history. */
+static _Noreturn void end_without_node(const struct call *call, struct run *run, int64_t begun_ms) {
+  struct rusage usage = {0};
+  int status = await_build(&usage);
+  const char *summary = early_summary(now_ms() - begun_ms);
+  if (await_node_in_background()) {
+    setenv("HG_QUIET", "1", 1); /* Some notices are given only once. */
+    report_start(call, run, now_ms() - begun_ms);
+    if (report_end(run->number, status, &usage)) receive_next_step(run, LAUNCHER_SILENCE_MS);
+    _exit(0);
+  }
+  if (summary != NULL && !is_set_after("HG_QUIET", run->env)) write_all(STDERR_FILENO, summary, strlen(summary));
+  exit_with_status(status);
+}
+
 void run_known_build(char **args) {
   char *package = getenv("HG_BUILD") != NULL || getenv(GUARD_VARIABLE) != NULL ? NULL : package_folder();
-  if (package == NULL || !can_print() || !connect_to_agent()) return;
+  if (package == NULL || !can_print()) return;
   struct call call = {.tool = "hgbuild", .compiler = text("%s/dist/hgbuild.js", package), .args = args};
-  install_signal_handlers(no_cleanup);
+  bool has_node = connect_to_agent();
+  install_signal_handlers(close_start_fifo);
   struct run run;
-  bool known = send_build(&call) && receive_next_step(&run, FIRST_ANSWER_MS) == NEXT_RUN;
+  bool known = has_node ? send_build(&call) && receive_next_step(&run, FIRST_ANSWER_MS) == NEXT_RUN : prepare_early_build(&call, &run);
   if (known && why_not_runnable(run.argv[0]) == 0) {
     flush_prints();
+    int64_t begun_ms = now_ms();
     if (start(&run)) {
       forward_signals(forward);
       notify_of_suspension(hide_progress);
-      supervise_build(&call, &run);
+      if (!has_node && !await_node(build)) end_without_node(&call, &run, begun_ms);
+      if (!has_node) report_start(&call, &run, now_ms() - begun_ms);
+      supervise_build(&call, &run, begun_ms);
     }
   }
+  close_start_fifo();
   discard_prints();
   disconnect_agent();
   restore_signals();

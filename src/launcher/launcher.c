@@ -10,6 +10,7 @@
 #include "agent-socket.h"
 #include "call.h"
 #include "descriptors.h"
+#include "early-call.h"
 #include "ending.h"
 #include "find-compiler.h"
 #include "known-build.h"
@@ -35,6 +36,7 @@ int main(int argc, char **argv) {
   prepare_ending(&call);
   bool is_nested = getenv(GUARD_VARIABLE) != NULL && !call.is_followed;
   if (is_nested || (call.called_path != NULL && !call.is_relative) || !can_print()) exec_compiler();
+  if (!is_traced()) serve_early_call(&call);
   /* Only the node can tell an observed command all that a call within it has read. */
   if (command_tracer() != 0) name_record_in_hello(text(COMMAND_ENTRY "%ld", command_tracer()));
   else if (!is_traced()) repeat_call(&call);

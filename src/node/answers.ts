@@ -139,7 +139,8 @@ export function answers({
       'build-begins',
       (args) => {
         const [id = '', command = '', cwd = ''] = ['build', 'command', 'cwd'].map((name) => text(args, name))
-        if (id !== '') recorder.begin({ id, command, cwd, compilesLeft: () => speculator?.compilesLeft(id) })
+        const compilesLeft = () => speculator?.compilesLeft(id)
+        if (id !== '') recorder.begin({ id, command, cwd, compilesLeft }, wholeNumber(args, 'startedAt'))
         if (id !== '' && field(args, 'cachesCommands') === true) jobs.commands.begin(id)
         const named = field(args, 'destinations')
         privacy.buildBegins(id, texts(args, 'keptLocal'), {

@@ -29,6 +29,7 @@ import type { Speculator } from '../look-ahead/speculation/speculator.ts'
 import { observerBeside } from '../observer/observer-program.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { SessionPool } from '../protocols/session-pool.ts'
+import { readEarlyCall } from '../repeats/early-calls.ts'
 import type { LoadInterest } from '../scheduler/peers/load-interest.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { Dispatcher } from '../scheduler/placing/dispatcher.ts'
@@ -104,6 +105,7 @@ export interface StartedAgent {
   readonly sampling: Readonly<SamplingTotals>
   /** Drops the cached information about local files. */
   readonly forget: () => void
+  readonly leaveToLaunchers: () => void
 }
 
 /** Starts the agent, which serves the launchers of local builds, and ahead-of-time compilation. */
@@ -137,7 +139,9 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   }
   const { records, blobs } = client.localStore
   const commands = createCommandCache({ ...served, records, blobs, verified: verification.verified })
-  const reporters = { noteRepeatedLink: tools.noteRepeatedLink, readOtherReport: commands.readReport }
+  const readOtherReport: typeof commands.readReport = (line, batch) =>
+    commands.readReport(line, batch) || readEarlyCall(served, line)
+  const reporters = { noteRepeatedLink: tools.noteRepeatedLink, readOtherReport }
   const repeats = makeRepeats(basics, { ...served, loadInterest, speculator, ...reporters })
   const agent: AgentComponents = { ...served, recorder: repeats.recorder, revise: commands.revise }
   const handlers = new Map([
@@ -181,7 +185,8 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     tools.forget()
     client.folderEvents?.clear()
   }
-  return { server, ahead, repeatedAt: repeats.usedAt, sampling: verification.totals, forget }
+  const leaveToLaunchers = () => repeats.leave(parts.builds)
+  return { server, ahead, repeatedAt: repeats.usedAt, sampling: verification.totals, forget, leaveToLaunchers }
 }
 
 const isForCallsOnly = fields({ only: word('calls') })

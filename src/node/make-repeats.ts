@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs'
 import type { AgentComponents } from '../agent/agent.ts'
+import type { BuildStarter } from '../agent/build-launcher.ts'
 import type { CallRecorder } from '../agent/call-recorder.ts'
 import { pause } from '../base/async/repeat.ts'
 import { messageOf } from '../base/errors.ts'
@@ -8,7 +9,13 @@ import type { Cache } from '../cache/cache.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import { checkRecord } from '../repeats/check-record.ts'
 import { SETTINGS_STATE } from '../repeats/local-answer.ts'
-import { publishState, withdrawState } from '../repeats/published-state.ts'
+import {
+  leaveState,
+  type PublishedStateInit,
+  publishState,
+  settingsOfRecords,
+  withdrawState,
+} from '../repeats/published-state.ts'
 import { Recorder, type RecorderComponents } from '../repeats/recorder.ts'
 import { RepeatedHits, type RepeatedHitsComponents } from '../repeats/repeated-hits.ts'
 import { START_STATE } from '../repeats/write-record.ts'
@@ -31,6 +38,8 @@ export interface Repeats {
   usedAt(): number
   /** Lets launchers use their records. Call it when all parts of the node have added their state. */
   start(socketFolder: string): void
+  /** Lets launchers start known builds, and use records in them, until the next node starts. Call it when this one has stopped. */
+  leave(builds: Pick<BuildStarter, 'forLaunchers'>): void
 }
 
 const LOOK_EVERY_MS = { busy: 250, idle: 2_000 } as const
@@ -56,6 +65,8 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
     reports.start((lines) => hits.read(lines))
   }
 
+  let published: PublishedStateInit | undefined
+
   function start(socketFolder: string): void {
     withdrawState(socketFolder)
     if (process.platform === 'win32') return
@@ -66,18 +77,22 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
     const reading = readReports(stopping.signal)
     stops.add(() => reading)
     stops.add(() => stopping.abort())
+    const checksRecords = settings.launcherHits === 'check'
+    const init = { socketFolder, stateDirectory, fileView: parts.fileView, checksRecords }
     try {
-      stops.add(
-        publishState(nodeState, {
-          socketFolder,
-          stateDirectory,
-          fileView: parts.fileView,
-          checksRecords: settings.launcherHits === 'check',
-        }),
-      )
+      stops.add(publishState(nodeState, init))
+      published = init
     } catch (error) {
       log.warn('all cache hits go through the node', { why: messageOf(error) })
     }
+  }
+
+  function leave(builds: Pick<BuildStarter, 'forLaunchers'>): void {
+    const init = published
+    const saved = init && builds.forLaunchers(settingsOfRecords(settings))
+    if (init === undefined || saved === undefined) return
+    nodeState.add(START_STATE, 'stopped')
+    ifThere(() => leaveState(nodeState, saved, init)) // The next build then starts through Node.js.
   }
 
   async function readReports(stopping: AbortSignal): Promise<void> {
@@ -105,15 +120,12 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts): Repeats {
     },
     usedAt: () => hits.readAt,
     start,
+    leave,
   }
 }
 
 /** Adds what tools see of the settings to the node's state. The program's time tells two builds of one version apart. */
 export function noteSettings({ settings, version, nodeState }: NodeBasics): void {
-  const { safeOptions, cacheSize, compatible, sharedDebugInfo } = settings
   const installed = ifThere(() => statSync(process.argv[1] ?? '').mtimeMs)
-  nodeState.assign(
-    SETTINGS_STATE,
-    JSON.stringify([version, installed, safeOptions, cacheSize, compatible, sharedDebugInfo]),
-  )
+  nodeState.assign(SETTINGS_STATE, `${version} ${installed} ${settingsOfRecords(settings)}`)
 }

@@ -247,7 +247,7 @@ async function startParts(
     schedulable: () => peers.schedulable().filter(isUsable),
     subscribe: (listener) => peers.subscribe(listener),
   }
-  const { server, ahead, repeatedAt, sampling, forget } = await startAgent(basics, {
+  const { server, ahead, repeatedAt, sampling, forget, leaveToLaunchers } = await startAgent(basics, {
     mesh,
     sessions,
     peers,
@@ -395,5 +395,6 @@ async function startParts(
       noteSettings(basics)
     },
     stop: () => stops.stop(),
+    leaveToLaunchers,
   }
 }

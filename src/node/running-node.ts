@@ -51,4 +51,6 @@ export interface RunningNode {
   settingsChanged(): void
   /** Stops every component. Safe to call twice. */
   stop(): Promise<void>
+  /** After `stop`, lets launchers start known builds by themselves. */
+  leaveToLaunchers(): void
 }

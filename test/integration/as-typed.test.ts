@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
@@ -25,6 +25,8 @@ interface Project {
   readonly command: string
   readonly files: Readonly<Record<string, string>>
   readonly env?: Readonly<Record<string, string>>
+  /** Whether each fresh copy has the same path. */
+  readonly isInOneFolder?: boolean
 }
 
 /** Wraps a build tool, and records its arguments and the program that started it. */
@@ -37,16 +39,19 @@ echo answer | ${tool} "$@"
 }
 
 let projects = 0
+let copies = 0
 
 /** Returns a function that builds a fresh copy of the project, and resolves to all that can be seen of that build. */
-function builderOf({ command, files, env: own }: Project) {
+function builderOf({ command, files, env: own, isInOneFolder }: Project) {
   const [tool = '', ...args] = command.split(' ')
   const root = mkdtempSync(join(scratch, 'project-'))
   writeFileSync(join(root, tool), recorder(tool), { mode: 0o755 })
   projects += 1
   const env = { ...machineEnvironment(), ...node, ...own, PROJECT: `${projects}` }
   return async (prefix: readonly string[]) => {
-    const cwd = mkdtempSync(join(root, 'copy-'))
+    const cwd = join(root, isInOneFolder ? 'copy' : `copy-${copies++}`)
+    rmSync(cwd, { recursive: true, force: true })
+    mkdirSync(cwd)
     for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text)
     const { exitCode, stdout, stderr } = await runCommand([...prefix, join(root, tool), ...args], { cwd, env })
     const left = readdirSync(cwd, { withFileTypes: true })
@@ -101,7 +106,7 @@ const PROJECTS: Readonly<Record<string, Project>> = {
   'ninja keeps its -j, gets no jobserver and fails once': { command: 'ninja -j2', files: { 'build.ninja': NINJA } },
 }
 
-const skip = process.platform !== 'linux' && 'only Linux has known builds'
+const skip = process.platform !== 'linux' && 'it looks at /proc'
 
 for (const [name, project] of Object.entries(PROJECTS)) {
   test(name, { skip }, async () => {
@@ -115,6 +120,14 @@ test('ninja without a -j gets one that fits the mesh, and still fails once', { s
   const { plain, first, known } = await buildsOf({ command: 'ninja', files: { 'build.ninja': NINJA } })
   const expected = { ...plain, files: { ...plain.files, arguments: `-j${SLOTS}\n` } }
   assert.deepEqual([first, known], [expected, expected])
+})
+
+test('without a node, ninja gets the same -j as before', { skip }, async () => {
+  const build = builderOf({ command: 'ninja', files: { 'build.ninja': NINJA }, isInOneFolder: true })
+  const first = await build(HGBUILD)
+  await eventually('the node starts the build by itself', 60_000, async () => (await build(HGBUILD)).isKnown)
+  await runCommand([join(BIN, 'hg'), 'node', 'stop'], { env: { ...machineEnvironment(), ...node } })
+  assert.deepEqual(await build(HGBUILD), { isKnown: true, seen: first.seen })
 })
 
 test('with --strict-jobs, ninja gets no -j', { skip }, async () => {

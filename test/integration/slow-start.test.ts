@@ -6,10 +6,11 @@ import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { ifThere } from '../../src/base/files/if-there.ts'
+import { NODE_START_MS } from '../../src/base/launcher/launcher-constants.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import { AgentError, type AskAgent, agentOf } from '../../src/cli/agent-client.ts'
 import { EXIT } from '../../src/cli/exit-codes.ts'
-import { BUILD_WAITS_MS, ensureNode } from '../../src/cli/nodes/ensure-node.ts'
+import { ensureNode } from '../../src/cli/nodes/ensure-node.ts'
 import { processAlive } from '../../src/cli/nodes/processes.ts'
 import { runNode } from '../../src/cli/nodes/start-node.ts'
 import { resolveSettings } from '../../src/node/settings/settings.ts'
@@ -44,7 +45,7 @@ test('a build does not wait for a node that starts slowly, and the node is there
   const clock = new SimClock()
   const first = ensureNode({ clock, ask: async () => undefined }, init)
   await eventually('the build waits for the node', START_MAX_MS, () => clock.pending === 2) // Its patience, and its next look.
-  await clock.run(BUILD_WAITS_MS)
+  await clock.run(NODE_START_MS)
   assert.deepEqual(await first, { kind: 'none', why: 'it is still starting', late: true })
   const served = await nodeListens(home)
   const next = await ensureNode({ clock: systemClock, ask }, init)

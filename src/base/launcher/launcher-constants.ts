@@ -14,6 +14,19 @@ export const NODE_STOPPED = 'the node stopped during the build; compiles ran loc
 
 /** In place of a tool, asks a restarted node for a build's summary. The arguments are its milliseconds and any exit code. */
 export const ENDED_BUILD = 'ended-build'
+/** Tells a node of a build that has started without one. The arguments are its milliseconds, and those of `hgbuild`. */
+export const STARTED_BUILD = 'started-build'
+/** Length of the random ID that identifies a build on its node. */
+export const BUILD_ID_BYTES = 8
+/** Variables that change between commands in one shell and do not affect how a build is started. */
+export const VOLATILE_VARIABLES: readonly string[] = ['_', 'PWD', 'OLDPWD', 'SHLVL', 'HG_TERMINAL_COLUMNS']
+/** How long a build waits for a node to start. Most take a second, and a longer wait would cost more than it saves. */
+export const NODE_START_MS = 15_000
+/** A call that took no longer than this would end before a node has started. */
+export const QUICK_CALL_MAX_MS = 500
+export const NODE_STARTING = 'while the node was starting'
+/** The directory for the FIFOs of builds that no node knows of yet. It is in the state directory. */
+export const STARTING_FOLDER = 'starting'
 
 /** The recursion guard, set for everything a launcher starts: a colon-separated list of the compilers found so far. */
 export const GUARD_VARIABLE = 'HG_LAUNCHER_ACTIVE'

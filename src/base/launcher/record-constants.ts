@@ -34,6 +34,8 @@ export const ANSWER_OUTSIDE_BUILD_MS = 2_000
 export const RECORDS_FOLDER = 'cache/records'
 export const DIGESTS_NAME = 'file-digests'
 export const REPORTS_NAME = 'hit-reports'
+/** Begins the report of a call that has run while the node was starting. */
+export const EARLY_CALL_REPORT = 'ran\t'
 /** About 10,000 hits that a stopped node has not read. Further calls wait for it. */
 export const REPORTS_MAX_BYTES = 64 * 1024 * 1024
 

@@ -18,9 +18,6 @@ import { shippingLines } from '../shipping-hints.ts'
 import { counted, elapsed } from '../terminal/wording.ts'
 import { allCoresLines } from './all-cores-hint.ts'
 
-/** Length of the random ID that identifies a build on its node. */
-export const BUILD_ID_BYTES = 8
-
 export const NODE_RESTARTED = 'the node restarted during the build, so only the compiles since then are counted'
 
 /** How many reasons fit on the summary line; `hg jobs` shows them all. */

@@ -1,15 +1,19 @@
-import { existsSync, lstatSync, statSync } from 'node:fs'
-import { isAbsolute, join, resolve } from 'node:path'
+import { existsSync, lstatSync, type Stats, statSync } from 'node:fs'
+import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { sha256 } from '../../base/data/digest.ts'
-import { cleanText, fields, list, number, type Shaped, text } from '../../base/data/shape.ts'
+import { added, cleanText, fields, flag, list, number, type Shaped, text } from '../../base/data/shape.ts'
 import { statStamp } from '../../base/files/file-stamp.ts'
 import { fileView } from '../../base/files/file-view.ts'
 import { ifThere } from '../../base/files/if-there.ts'
+import { PRELOAD_VARIABLE, VOLATILE_VARIABLES } from '../../base/launcher/launcher-constants.ts'
+import { nodeCommand } from '../nodes/detach.ts'
+import { AUTOMATIC_NODE_FLAGS } from '../nodes/ensure-node.ts'
 import { configFile, meshKeyFile } from '../nodes/settings-files.ts'
 import { packageFolder } from '../package-folder.ts'
 import type { Environment, RoutedBuild } from '../wrappers/build-environment.ts'
 import { namedCompilers } from '../wrappers/build-environment.ts'
 import { buildTools, SHELL, shellLoader } from '../wrappers/build-tools.ts'
+import { isOtherTree } from '../wrappers/cmake-launcher.ts'
 import { isOneCompile, isWrappedName } from '../wrappers/compiler-commands.ts'
 import { compilersInPath, findProgram } from '../wrappers/programs-in-path.ts'
 import { parseHgbuild } from './hgbuild-options.ts'
@@ -37,20 +41,36 @@ export const isKnownBuild = fields({
   files: list(cleanText, ITEMS_MAX),
   stamp: text,
   at: number,
+  /** Set if the build has no preload library. Its environment then depends on the CMake trees that its command names. */
+  isOtherTree: added(flag),
+  /** The directories of its wrappers, which are removed unless their times show that they are in use. */
+  inUse: list(cleanText, ITEMS_MAX),
+  nodeCommand: list(cleanText, ITEMS_MAX),
 })
 export type KnownBuild = Shaped<typeof isKnownBuild>
 
-/** Variables that change between commands in one shell and do not affect how a build is started. */
-const VOLATILE_VARIABLES: ReadonlySet<string> = new Set(['_', 'PWD', 'OLDPWD', 'SHLVL', 'HG_TERMINAL_COLUMNS'])
+/** How `hgbuild` was called. It is never stored, because the environment may contain secrets. */
+export const isTypedBuild = fields({
+  args: list(cleanText, ITEMS_MAX),
+  cwd: cleanText,
+  env: list(cleanText, ITEMS_MAX),
+  /** The command that was started, which may have got a `-j`. */
+  started: list(cleanText, ITEMS_MAX),
+})
+export type TypedBuild = Shaped<typeof isTypedBuild>
 
-/** Hashes an environment given as `NAME=value` strings, ignoring order and volatile variables. */
+/** Sorts an environment given as `NAME=value` strings, and leaves out volatile variables. */
+export function stableVariables(env: readonly string[]): readonly string[] {
+  return env.filter((variable) => !VOLATILE_VARIABLES.includes(variable.slice(0, variable.indexOf('=')))).sort()
+}
+
 export function environmentDigest(env: readonly string[]): string {
-  return sha256(
-    env
-      .filter((variable) => !VOLATILE_VARIABLES.has(variable.slice(0, variable.indexOf('='))))
-      .sort()
-      .join('\0'),
-  )
+  return sha256(stableVariables(env).join('\0'))
+}
+
+/** `NAME=value` for each variable that is set, and `NAME` for the others. */
+export function assignments(env: Environment): readonly string[] {
+  return Object.entries(env).map(([name, value]) => (value === undefined ? name : `${name}=${value}`))
 }
 
 /** The command that follows `hgbuild`'s own options; empty if they are invalid. */
@@ -86,13 +106,14 @@ export function describeBuild(started: StartedBuild): KnownBuild | undefined {
   const { argv, cwd, env, routed, startedAt, stateDirectory } = started
   const path = env['PATH'] ?? ''
   const folders = path.split(':')
-  if (!routed.catchesPaths || !folders.every(isAbsolute)) return undefined
+  // On Linux, a build may have no preload library for a reason that passes.
+  if (!(routed.catchesPaths || process.platform === 'darwin') || !folders.every(isAbsolute)) return undefined
   if (commandOf(argv, cwd).join('\0') !== routed.words.join('\0')) return undefined
   const [program = ''] = routed.words
   const found = program.includes('/') ? resolve(cwd, program) : findProgram(program, path)
   if (found === undefined || !existsSync(found)) return undefined
   const compilers = [...compilersInPath(path).values()].flat()
-  const loaded = routed.env['LD_PRELOAD']?.split(':').at(-1)
+  const loaded = routed.env[PRELOAD_VARIABLE]
   const named = compilerPaths([...routed.words, ...Object.values(env)])
   // These were just created for this build and are never modified, so they are exempt from the age check.
   const ours = [...(loaded === undefined ? [] : [loaded]), routed.hgbuild]
@@ -108,19 +129,21 @@ export function describeBuild(started: StartedBuild): KnownBuild | undefined {
   if (stampFiles(others).changedAt > startedAt - SETTLED_MS) return undefined
   const settings = [configFile(stateDirectory), meshKeyFile(stateDirectory)] // They may bring a key that the node lacks.
   const files = [...new Set([...ours, ...others, ...settings])]
-  const before = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
   return {
     call: {
       program: programFile,
       routing: routingArguments(argv, routed.words),
       cwd,
-      env: environmentDigest(before),
+      env: environmentDigest(assignments(env)),
       fileView: fileView(),
     },
     changes: changesOf(env, routed.env),
     files,
     stamp: stampFiles(files).stamp,
     at: startedAt,
+    ...(!routed.catchesPaths && { isOtherTree: isOtherTree(routed.words, cwd) }),
+    inUse: ours.map((file) => dirname(file)),
+    nodeCommand: nodeCommand(AUTOMATIC_NODE_FLAGS),
   }
 }
 
@@ -141,10 +164,17 @@ function changesOf(before: Environment, after: Environment): readonly string[] {
 
 const MAY_BE_ABSENT = { throwIfNoEntry: false } as const
 
-/** Returns a digest of the files' metadata and the time of the latest change. */
-export function stampFiles(files: readonly string[]): { readonly stamp: string; readonly changedAt: number } {
+export interface StampedFiles {
+  /** A digest of `stats`. */
+  readonly stamp: string
+  readonly stats: readonly (Stats | undefined)[]
+  /** The time of the latest change. */
+  readonly changedAt: number
+}
+
+export function stampFiles(files: readonly string[]): StampedFiles {
   const stats = files.map((file) => ifThere(() => statSync(file, MAY_BE_ABSENT) ?? lstatSync(file, MAY_BE_ABSENT)))
   const stamps = stats.map((stat) => stat && statStamp(stat))
   const changes = stats.map((stat) => Math.max(stat?.mtimeMs ?? 0, stat?.ctimeMs ?? 0))
-  return { stamp: sha256(stamps.join('\n')), changedAt: Math.max(0, ...changes) }
+  return { stamp: sha256(stamps.join('\n')), stats, changedAt: Math.max(0, ...changes) }
 }

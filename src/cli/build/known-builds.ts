@@ -1,35 +1,43 @@
 import { isAbsolute } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { encode } from 'cborg'
 import type { BuildLauncher, BuildStarter } from '../../agent/build-launcher.ts'
 import { fields, list, text } from '../../base/data/shape.ts'
 import { fileView } from '../../base/files/file-view.ts'
-import { ENDED_BUILD } from '../../base/launcher/launcher-constants.ts'
+import { BUILD_ID_BYTES, ENDED_BUILD, PRELOAD_VARIABLE, STARTED_BUILD } from '../../base/launcher/launcher-constants.ts'
 import type { Random } from '../../base/random.ts'
 import { SavedState, type SavedStateComponents } from '../../base/state/saved-state.ts'
 import { environmentOf } from '../../execution/calls/call.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
 import { markedBuildVariables } from '../../execution/privacy/marker.ts'
+import { namedDestinations } from '../../execution/privacy/named-destinations.ts'
 import { decodeAs } from '../../protocols/cbor.ts'
 import { isNodeFit } from '../../status/node-fit.ts'
-import { isNodeStatus } from '../../status/snapshot.ts'
+import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
 import { commandName, naming } from '../command-name.ts'
 import { askNetworks, openMeshLine } from '../network-notices.ts'
+import { isOtherTree } from '../wrappers/cmake-launcher.ts'
 import { buildBeginning } from './build-beginning.ts'
 import { finishStorage } from './build-storage.ts'
-import { BUILD_ID_BYTES, NODE_RESTARTED, printSummary } from './build-summary.ts'
+import { NODE_RESTARTED, printSummary } from './build-summary.ts'
 import { cachesCommands, publishesRecords } from './cache-commands.ts'
 import {
+  assignments,
   commandOf,
   environmentDigest,
   isKnownBuild,
+  isTypedBuild,
   type KnownBuild,
   routingArguments,
   stampFiles,
+  type TypedBuild,
 } from './known-build.ts'
 import { missedCompiles } from './missed-compiles.ts'
 import { withNinjaJobs } from './ninja-jobs.ts'
 import { showsProgress } from './progress-line.ts'
+import { encodeSavedBuilds, removeOldFifos } from './saved-builds.ts'
+import { isSavedCall, type SavedCall, savedCall } from './saved-calls.ts'
 import { withProgress } from './watched-build.ts'
 
 export interface KnownBuildsInit {
@@ -46,7 +54,29 @@ const BUILDS_MAX = 50
 /** After this, `hgbuild` runs in full again and marks its wrappers as used; unused ones are removed after a day. */
 const KNOWN_FOR_MS = 3_600_000
 
-const isFile = fields({ version: text, builds: list(isKnownBuild, BUILDS_MAX) })
+/** The command lines and directories of one build that a launcher can start without a node. */
+const CALLS_MAX = 16
+
+const isEntry = fields({ known: isKnownBuild, calls: list(isSavedCall, CALLS_MAX) })
+const isFile = fields({ version: text, builds: list(isEntry, BUILDS_MAX) })
+const hasTyped = fields({ typed: isTypedBuild })
+
+interface Entry {
+  readonly known: KnownBuild
+  calls: readonly SavedCall[]
+}
+
+/** A build that the launcher is about to start, or has started. */
+interface ServedBuild {
+  readonly build: string
+  readonly words: readonly string[]
+  /** The whole environment of the build. */
+  readonly env: Readonly<Record<string, string>>
+  readonly elapsedMs: number
+  readonly catchesPaths: boolean
+  readonly status: NodeStatus | undefined
+  readonly request: { readonly argv: readonly string[]; readonly env: readonly string[] }
+}
 
 /**
  * Lets the node start a build the way `hgbuild` last did. Finding compilers and preparing wrappers takes Node.js and
@@ -59,12 +89,15 @@ const isFile = fields({ version: text, builds: list(isKnownBuild, BUILDS_MAX) })
  * Otherwise the agent closes the socket and the launcher becomes Node.js. That happens if the program, environment, PATH
  * directories, compilers or tools have changed; in another directory if the program or `HG_HOME` is relative; after
  * `KNOWN_FOR_MS`; and with options that need Node.js, such as `-v`, `--trace`, `--compile-commands` and `--target`.
+ *
+ * A launcher also starts a known build while no node runs; see docs/development/build-start.md.
  */
 export class KnownBuilds implements BuildStarter {
   readonly #components: KnownBuildsComponents
   readonly #stateDirectory: string
   readonly #saved: SavedState
-  #builds: readonly KnownBuild[]
+  #builds: readonly Entry[]
+  #noting: Promise<unknown> = Promise.resolve()
 
   constructor(components: KnownBuildsComponents, { version, stateDirectory }: KnownBuildsInit) {
     this.#components = components
@@ -74,15 +107,34 @@ export class KnownBuilds implements BuildStarter {
     this.#builds = stored?.version === version ? stored.builds : [] // `hgbuild` may have to say that the node is older.
   }
 
-  stop(): Promise<void> {
-    return this.#saved.flush()
+  async stop(): Promise<void> {
+    await this.#noting
+    await this.#saved.flush()
+    removeOldFifos(this.#stateDirectory, this.#components.clock.wallTime())
+  }
+
+  forLaunchers(settings: string): Uint8Array | undefined {
+    return encodeSavedBuilds(this.#builds, { stateDirectory: this.#stateDirectory, settings })
   }
 
   remember(build: unknown): void {
-    if (!isKnownBuild(build)) return
-    const others = this.#builds.filter(({ call }) => !isSame(call, build.call) || call.cwd !== build.call.cwd)
-    this.#builds = [build, ...others].slice(0, BUILDS_MAX)
+    if (!isKnownBuild(build) || !hasTyped(build)) return
+    const { typed, ...known } = build
+    const before = this.#builds.find(({ known: { call } }) => isSame(call, known.call) && call.cwd === known.call.cwd)
+    const entry = { known, calls: before?.known.stamp === known.stamp ? before.calls : [] }
+    this.#builds = [entry, ...this.#builds.filter((each) => each !== before)].slice(0, BUILDS_MAX)
     this.#saved.changed()
+    this.#noteCall(entry, typed)
+  }
+
+  #noteCall(entry: Entry, typed: TypedBuild): void {
+    const note = async () => {
+      const call = await savedCall(typed, { ...entry.known.call, stateDirectory: this.#stateDirectory })
+      if (!isSavedCall(call) || isDeepStrictEqual(call, entry.calls[0])) return
+      entry.calls = [call, ...entry.calls.filter(({ name }) => name !== call.name)].slice(0, CALLS_MAX)
+      this.#saved.changed()
+    }
+    this.#noting = this.#noting.then(note).catch(() => undefined) // Such a call needs Node.js, which says what is wrong.
   }
 
   async serve(launcher: BuildLauncher, answer: (name: string, args: unknown) => Promise<unknown>): Promise<void> {
@@ -90,24 +142,51 @@ export class KnownBuilds implements BuildStarter {
       const given = await answer(question, args)
       return shape(given) ? given : undefined
     }
-    if (launcher.hello.tool === ENDED_BUILD) return this.#finishAfterRestart(launcher, ask)
-    const words = commandOf(launcher.hello.args, launcher.hello.cwd)
-    const known = this.#find(launcher.hello, words)
-    if (known === undefined || launcher.closed.aborted) return
-    const { clock, random } = this.#components
-    const build = random.hex(BUILD_ID_BYTES)
-    const { changes } = known
-    const begun = clock.now()
-    const begunAt = clock.wallTime()
-    const { cwd, env: given } = launcher.hello
+    const { tool, args, cwd, env: given } = launcher.hello
+    if (tool === ENDED_BUILD) return this.#finishAfterRestart(launcher, ask)
+    if (tool === STARTED_BUILD) return this.#takeOn(launcher, ask)
+    const words = commandOf(args, cwd)
+    const entry = this.#find(launcher.hello, words)
+    if (entry === undefined || launcher.closed.aborted) return
+    const { changes, isOtherTree } = entry.known
     const env = Object.fromEntries(environmentOf({ hello: { env: [...given, ...changes] } }))
     if (cachesCommands(env) && !publishesRecords(this.#stateDirectory)) return // `hgbuild` says why.
-    const beginning = buildBeginning(build, { words, cwd, env })
-    const fit = await ask('fit', isNodeFit, beginning.destinations)
+    const fit = await ask('fit', isNodeFit, namedDestinations(env, cwd))
     // The key file has changed, or another build has started this node, which `hgbuild` may replace.
     if (fit !== undefined && (!fit.hasKey || (!fit.hasPeers && fit.isReplaceable))) return
     const status = await ask('status', isNodeStatus)
     if (status?.unsafe) return // `hgbuild` says why.
+    const build = this.#components.random.hex(BUILD_ID_BYTES)
+    const argv = await withNinjaJobs({ words, env, cwd }, async () => status?.meshSlots)
+    const request = { argv, env: [...changes, ...assignments(markedBuildVariables(cwd)), `HG_BUILD=${build}`] }
+    const catchesPaths = isOtherTree === undefined
+    await this.#supervise(launcher, ask, { build, words, env, elapsedMs: 0, catchesPaths, status, request })
+    this.#noteCall(entry, { args, cwd, env: given, started: argv })
+  }
+
+  /** Serves the rest of a build that has started without a node. Each of its calls is checked against the node's mesh key. */
+  async #takeOn(launcher: BuildLauncher, ask: AskAgent): Promise<void> {
+    const [elapsed, ...args] = launcher.hello.args
+    const env = Object.fromEntries(environmentOf(launcher))
+    const words = commandOf(args, launcher.hello.cwd)
+    await this.#supervise(launcher, ask, {
+      build: env['HG_BUILD'] ?? '',
+      words,
+      env,
+      elapsedMs: Number(elapsed) || 0,
+      catchesPaths: env[PRELOAD_VARIABLE] !== undefined,
+      status: await ask('status', isNodeStatus),
+      request: { argv: words, env: [] },
+    })
+  }
+
+  async #supervise(launcher: BuildLauncher, ask: AskAgent, served: ServedBuild): Promise<void> {
+    const { clock } = this.#components
+    const { build, words, env, elapsedMs, catchesPaths, status, request } = served
+    const { cwd } = launcher.hello
+    const begun = clock.now() - elapsedMs
+    const begunAt = clock.wallTime() - elapsedMs
+    const beginning = { ...buildBeginning(build, { words, cwd, env }), startedAt: Math.round(begunAt) }
     const isQuiet = env['HG_QUIET'] !== undefined
     await ask('build-begins', isAnything, beginning)
     const report = reporter(launcher, env)
@@ -115,10 +194,7 @@ export class KnownBuilds implements BuildStarter {
     if (networks !== undefined) report(openMeshLine(networks))
     let exitCode: number | null = null
     try {
-      const argv = await withNinjaJobs({ words, env, cwd }, async () => status?.meshSlots)
-      const marked = Object.entries(markedBuildVariables(cwd)).map((pair) => pair.join('='))
-      const request = { argv, env: [...changes, ...marked, `HG_BUILD=${build}`], maxBytes: 0 }
-      const work = () => launcher.run({ ...request, stdout: 'inherit', stderr: 'inherit' })
+      const work = () => launcher.run({ ...request, maxBytes: 0, stdout: 'inherit', stderr: 'inherit' })
       const line = { show: (text: string) => launcher.show(text), end: () => undefined }
       const isShown = launcher.hasScreen && showsProgress(words, env)
       const child = await (isShown ? withProgress({ ask, clock, line }, build, work) : work())
@@ -133,7 +209,7 @@ export class KnownBuilds implements BuildStarter {
     const storageLines = await finishStorage({ ask, clock }, { build, cwd, env, begun, mayWait: exitCode !== null })
     const durationMs = clock.now() - begun
     const findMissed = () =>
-      missedCompiles({ words, env, cwd, stateDirectory: this.#stateDirectory, catchesPaths: true, begunAt, durationMs })
+      missedCompiles({ words, env, cwd, stateDirectory: this.#stateDirectory, catchesPaths, begunAt, durationMs })
     if (!isQuiet) await printSummary(ask, build, durationMs, report, findMissed)
     for (const line of storageLines) report(line)
     await launcher.exit(0)
@@ -156,7 +232,7 @@ export class KnownBuilds implements BuildStarter {
   }
 
   /** Finds a record that matches this invocation and is still valid. */
-  #find(hello: LauncherHello, words: readonly string[]): KnownBuild | undefined {
+  #find(hello: LauncherHello, words: readonly string[]): Entry | undefined {
     const { compiler, args, cwd, env, fileView: view } = hello
     const call = {
       program: compiler,
@@ -165,13 +241,16 @@ export class KnownBuilds implements BuildStarter {
       env: environmentDigest(env),
       fileView: view,
     }
-    const known = this.#builds.find(
-      (each) => isSame(each.call, call) && (each.call.cwd === cwd || !dependsOnFolder(words, hello)),
+    const entry = this.#builds.find(
+      ({ known }) =>
+        isSame(known.call, call) &&
+        (known.call.cwd === cwd || !dependsOnFolder(words, hello)) &&
+        (known.isOtherTree === undefined || known.isOtherTree === isOtherTree(words, cwd)),
     )
-    if (known === undefined || view !== fileView()) return undefined
-    const ageMs = this.#components.clock.wallTime() - known.at
-    const isValid = ageMs >= 0 && ageMs < KNOWN_FOR_MS && stampFiles(known.files).stamp === known.stamp
-    return isValid ? known : undefined
+    if (entry === undefined || view !== fileView()) return undefined
+    const { at, files, stamp } = entry.known
+    const ageMs = this.#components.clock.wallTime() - at
+    return ageMs >= 0 && ageMs < KNOWN_FOR_MS && stampFiles(files).stamp === stamp ? entry : undefined
   }
 }
 

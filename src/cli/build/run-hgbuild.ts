@@ -2,7 +2,7 @@ import { type Clock, nextTurn } from '../../base/clock.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { allowsRemote, isOff, unclearRemote } from '../../base/data/switches.ts'
 import { messageOf } from '../../base/errors.ts'
-import { IGNORE_TRACER_VARIABLE } from '../../base/launcher/launcher-constants.ts'
+import { BUILD_ID_BYTES, IGNORE_TRACER_VARIABLE } from '../../base/launcher/launcher-constants.ts'
 import type { Random } from '../../base/random.ts'
 import { isTraced } from '../../base/system/traced.ts'
 import { whyInvalid } from '../../cache/remote/storage-choice.ts'
@@ -29,10 +29,10 @@ import type { LauncherProgram } from '../wrappers/launcher-program.ts'
 import { buildBeginning, likelyCompiler } from './build-beginning.ts'
 import { writeRecords } from './build-records.ts'
 import { finishStorage } from './build-storage.ts'
-import { BUILD_ID_BYTES, NODE_RESTARTED, printSummary } from './build-summary.ts'
+import { NODE_RESTARTED, printSummary } from './build-summary.ts'
 import { cachesCommands, whyCommandsAreNotCached } from './cache-commands.ts'
 import { hgbuildHelp, parseHgbuild } from './hgbuild-options.ts'
-import { describeBuild } from './known-build.ts'
+import { assignments, describeBuild } from './known-build.ts'
 import { missedCompiles } from './missed-compiles.ts'
 import { withNinjaJobs } from './ninja-jobs.ts'
 import { type BuildNode, nodeForBuild } from './node-for-build.ts'
@@ -300,18 +300,16 @@ async function runBuild(
     : ask('build-begins', isAnything, buildBeginning(build, { words: command, cwd, env }))
   await announcing?.catch(() => undefined) // The build runs even if the node does not record it.
   const release = inner ? undefined : await components.holdBuild(build)
-  const work = async () => {
-    const words = await withNinjaJobs({ ...routed, cwd }, () => slotsOfMesh(components, node))
-    const switchedOff = hasWarned && { HG_CACHE_COMMANDS: 'off' }
-    return run({ words, env: { ...routed.env, ...markedBuildVariables(cwd), ...switchedOff } })
-  }
+  const words = await withNinjaJobs({ ...routed, cwd }, () => slotsOfMesh(components, node))
+  const switchedOff = hasWarned && { HG_CACHE_COMMANDS: 'off' }
+  const work = () => run({ words, env: { ...routed.env, ...markedBuildVariables(cwd), ...switchedOff } })
   const isShown = !inner && init.screen !== undefined && showsProgress(command, env)
   const line = isShown ? new ProgressLine(init.screen) : undefined
   const ended = line === undefined ? work() : withProgress({ ask, clock, line }, build, work)
   await Promise.race([ended, nextTurn()]) // The command starts first.
   // The launcher ends a remembered build with its summary, which a single compile must not print in a script.
   // Nor would it repeat the warning.
-  if (!inner && !isOneCompile(command) && !hasWarned) remember(ask, init, routed, routedAt)
+  if (!inner && !isOneCompile(command) && !hasWarned) remember(ask, init, routed, routedAt, words)
   const ending = await ended
   if (inner) return ending // An outer hgbuild prints the summary.
   release?.()
@@ -347,7 +345,13 @@ function warnOfUncachedCommands(
 }
 
 /** Sends the node a record of how this build was started, so that it can start the next one without Node.js. */
-function remember(ask: AskAgent, init: PlacedInit, routed: RoutedBuild, startedAt: number): void {
+function remember(
+  ask: AskAgent,
+  init: PlacedInit,
+  routed: RoutedBuild,
+  startedAt: number,
+  started: readonly string[],
+): void {
   const { argv, cwd, env, calledWith, stateDirectory } = init
   const reportingOption = env.HG_VERBOSE ?? env.HG_TRACE ?? env.HG_COMPILE_COMMANDS
   if (calledWith === undefined || reportingOption !== undefined) return
@@ -355,7 +359,8 @@ function remember(ask: AskAgent, init: PlacedInit, routed: RoutedBuild, startedA
     () => describeBuild({ argv, cwd, env: calledWith, routed, startedAt, stateDirectory }),
     () => undefined,
   )
-  if (build !== undefined) ask('remember-build', isAnything, build).catch(() => undefined) // Older nodes lack this query.
+  const typed = { args: argv, cwd, env: assignments(calledWith), started }
+  if (build !== undefined) ask('remember-build', isAnything, { ...build, typed }).catch(() => undefined) // Older nodes lack this query.
 }
 
 function attempt<T>(work: () => T, onError: (why: string) => void): T | undefined {

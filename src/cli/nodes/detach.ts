@@ -82,12 +82,17 @@ export async function untilReady(
   }
 }
 
+/** The command that starts a background node. */
+export function nodeCommand(flags: readonly string[]): readonly string[] {
+  return [...programCommand('hg'), 'node', 'start', '--background', ...flags]
+}
+
 function spawnNode(log: string, { stateDirectory, env, flags }: DetachInit): ChildProcess {
-  const [program = process.execPath, ...programArgs] = programCommand('hg')
+  const [program = process.execPath, ...args] = nodeCommand(flags)
   const output = openSync(log, 'a', 0o600)
   try {
     // No `cwd` option: the node can inherit a directory that it may not enter, and soon moves to its state directory.
-    return spawn(program, [...programArgs, 'node', 'start', '--background', ...flags], {
+    return spawn(program, args, {
       // A node outlives fakeroot's daemon, without which that library fails.
       env: { ...env, ...(userId() !== process.geteuid?.() && { LD_PRELOAD: undefined }), HG_HOME: stateDirectory },
       detached: true,

@@ -1,5 +1,6 @@
 import { DeadlineError, withDeadline } from '../../base/async/deadline.ts'
 import { messageOf } from '../../base/errors.ts'
+import { NODE_START_MS } from '../../base/launcher/launcher-constants.ts'
 import { STARTED_BY_BUILD } from '../../status/node-fit.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { AgentError } from '../agent-client.ts'
@@ -21,8 +22,12 @@ export type EnsuredNode =
 /** A node started by `hgbuild` exits after this long without work: enough to span an edit and rebuild. */
 const IDLE_EXIT_MS = 15 * 60_000
 
-/** How long a build waits for a node to start. Most take a second, and a longer wait would cost more than it saves. */
-export const BUILD_WAITS_MS = 15_000
+export const AUTOMATIC_NODE_FLAGS: readonly string[] = ['--idle-exit-ms', String(IDLE_EXIT_MS)]
+
+/** A node outlives the build that has started it, whose storage is not for others. */
+export function automaticNodeVariables(): DetachInit['env'] {
+  return { HG_CACHE_REMOTE: undefined, HG_CACHE_REMOTE_MODE: undefined, [STARTED_BY_BUILD]: '1' }
+}
 
 export interface EnsureNodeInit extends Omit<DetachInit, 'flags'> {
   /** The version of this program. */
@@ -39,7 +44,7 @@ export async function ensureNode(components: DetachComponents, init: EnsureNodeI
     const stays =
       status !== undefined && !(isOlder(status.version, init.version) && (await endIdleNode(components, status)))
     if (stays) return { kind: 'running', status, startedByUs: false }
-    const started = await withDeadline(clock, BUILD_WAITS_MS, undefined, (signal) => start(components, init, signal))
+    const started = await withDeadline(clock, NODE_START_MS, undefined, (signal) => start(components, init, signal))
     return { kind: 'running', status: started, startedByUs: true }
   } catch (error) {
     // Another `hgbuild` may have started one first.
@@ -60,7 +65,6 @@ async function start(components: DetachComponents, init: EnsureNodeInit, signal:
     }
     return untilReady(components, other, onPoll, signal)
   }
-  // The node outlives this build, whose storage is not for others.
-  const env = { ...init.env, HG_CACHE_REMOTE: undefined, HG_CACHE_REMOTE_MODE: undefined, [STARTED_BY_BUILD]: '1' }
-  return startDetached(components, { ...init, env, flags: ['--idle-exit-ms', String(IDLE_EXIT_MS)] }, signal)
+  const env = { ...init.env, ...automaticNodeVariables() }
+  return startDetached(components, { ...init, env, flags: AUTOMATIC_NODE_FLAGS }, signal)
 }

@@ -130,6 +130,7 @@ export async function runNode(
     if (ending === 'renewed') renewsIdentity = false
   }
   await node.stop()
+  node.leaveToLaunchers()
   pruneCodeCache(context.env, context.clock.wallTime())
   return EXIT.ok
 }

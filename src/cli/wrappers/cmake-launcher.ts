@@ -51,9 +51,16 @@ export function ccachePrefix(env: Environment, path: string, hgbuild: string): E
  * reconfigures that tree, everything would be rebuilt.
  */
 export function isOtherTree(command: readonly string[], cwd: string): boolean {
-  const caches = buildFolders(command, cwd).map((folder) =>
-    ifThere(() => readFileSync(join(folder, 'CMakeCache.txt'), 'utf8')),
-  )
+  return hasOtherCache(cmakeCaches(command, cwd))
+}
+
+/** The files that `isOtherTree` reads. */
+export function cmakeCaches(command: readonly string[], cwd: string): readonly string[] {
+  return buildFolders(command, cwd).map((folder) => join(folder, 'CMakeCache.txt'))
+}
+
+export function hasOtherCache(files: readonly string[]): boolean {
+  const caches = files.map((file) => ifThere(() => readFileSync(file, 'utf8')))
   return caches.some((cache) => cache !== undefined && !cache.includes(`_COMPILER_LAUNCHER:STRING=${CMAKE_LAUNCHER}`))
 }
 

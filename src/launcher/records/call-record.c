@@ -18,6 +18,7 @@
 #include "../prints.h"
 #include "../received.h"
 #include "../signals.h"
+#include "../start-fifo.h"
 #include "../text.h"
 #include "node-state.h"
 #include "recorded-paths.h"
@@ -26,12 +27,13 @@
 
 /* One version of a call's record. Spec: src/repeats/record-format.ts. */
 struct record {
-  char name[2 * DIGEST_BYTES + 1];
+  char name[DIGEST_HEX_BYTES];
   uint32_t crc;
   struct fields states, variables, paths, commands;
   const char *summary;
   /* Why the versions so far were not used, as the hello lists it. */
   const char *failures;
+  struct last_run last;
 };
 
 static bool name_record(const struct call *call, struct record *record) {
@@ -39,10 +41,8 @@ static bool name_record(const struct call *call, struct record *record) {
   put_u32(&described, RECORD_FORMAT);
   if (!describe_call(&described, call)) return false;
   struct sha256 hash = begin_sha256();
-  unsigned char digest[DIGEST_BYTES];
   add_to_sha256(&hash, described.at, described.length);
-  end_sha256(&hash, digest);
-  for (int i = 0; i < 2 * DIGEST_BYTES; i++) record->name[i] = "0123456789abcdef"[digest[i / 2] >> (i % 2 ? 0 : 4) & 15];
+  end_sha256_in_hex(&hash, record->name);
   return true;
 }
 
@@ -80,12 +80,20 @@ static void note_failure(struct record *record, enum record_failure failure) {
   record->failures = text("%s:%d", record->failures, (int)failure);
 }
 
+/* The summary is JSON, in whose texts a quote is always escaped. Spec: src/repeats/hit-summary.ts. */
+static void note_last_run(struct record *record) {
+  const char *cost = strstr(record->summary, ",\"costMs\":");
+  record->last.cost_ms = cost == NULL ? 0 : (double)strtol(strchr(cost, ':') + 1, NULL, 10);
+  record->last.is_compile = strstr(record->summary, ",\"compile\":true") != NULL;
+}
+
 static bool find_version(struct record *record) {
   int fd = open(in_state_directory(text(RECORDS_FOLDER "/%.2s/%s", record->name, record->name + 2)), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
   if (fd < 0) return false;
   bool is_found = false;
   off_t offset = 0;
   for (int read = 0; !is_found && read < RECORD_VERSIONS_MAX && read_version(fd, &offset, record); read++) {
+    if (read == 0) note_last_run(record);
     enum record_failure failure = compare(record);
     is_found = failure == FAILURE_NONE;
     if (!is_found) note_failure(record, failure);
@@ -109,24 +117,18 @@ static bool is_confirmed(const struct call *call, const struct record *record) {
   return !differs;
 }
 
-/* One write keeps the line in one piece. The first newline ends a line that a full disk has cut short. */
-static bool report(int fd, const char *line) {
-  const char *whole = text("\n%s\n", line);
-  return write(fd, whole, strlen(whole)) == (ssize_t)strlen(whole);
-}
-
 /* The node hears of the outputs before they appear, and again when they are in place. Spec: src/repeats/reports.ts. */
 static void repeat(const struct record *record, double began_ms) {
   const char *build = getenv("HG_BUILD");
   if (build != NULL && strpbrk(build, "\t\n") != NULL) return;
-  int reports = private_descriptor(open(in_state_directory(REPORTS_NAME), O_WRONLY | O_APPEND | O_NONBLOCK | O_CLOEXEC));
+  int reports = open_reports();
   if (reports < 0) return;
-  struct stat file;
   const char *id = text("%lld\t%ld", (long long)(began_ms * 1000), (long)getpid());
   const char *about = text("%s\t%s\t%u\t%s\t%s", id, record->name, (unsigned)record->crc, build ? build : "", record->summary);
-  if (fstat(reports, &file) == 0 && file.st_size < REPORTS_MAX_BYTES && repeat_commands(record->commands) && report(reports, about)) {
+  if (repeat_commands(record->commands) && append_report(reports, about)) {
     bool is_written = commit_files() == 0;
-    report(reports, text("%s\t%lld", id, is_written ? (long long)((wall_time_ms() - began_ms) * 1000) : -1));
+    append_report(reports, text("%s\t%lld", id, is_written ? (long long)((wall_time_ms() - began_ms) * 1000) : -1));
+    if (is_written) tell_build(record->last.is_compile ? COMPILE_CACHED : OTHER_CALL);
     if (is_written) exit_with_code(flush_prints() ? 0 : 1);
   }
   drop_files();
@@ -134,11 +136,12 @@ static void repeat(const struct record *record, double began_ms) {
   close(reports);
 }
 
-void repeat_call(const struct call *call) {
-  static struct record record = {.failures = ""};
+struct last_run repeat_call(const struct call *call) {
+  struct record record = {.failures = ""};
   double began_ms = wall_time_ms();
-  if (call->is_followed || !find_agent(open_node_state) || !name_record(call, &record)) return;
-  if (!node_sees_our_files()) {
+  if (call->is_followed || !find_agent(open_node_state) || !name_record(call, &record)) return record.last;
+  record.last.has_state = node_sees_our_files();
+  if (!record.last.has_state) {
     note_failure(&record, FAILURE_CONTAINER);
   } else if (find_version(&record)) {
     install_signal_handlers(clean_up);
@@ -147,4 +150,5 @@ void repeat_call(const struct call *call) {
     note_failure(&record, FAILURE_OUTPUTS);
   }
   name_record_in_hello(text(RECORD_ENTRY "%s%s", record.name, record.failures));
+  return record.last;
 }

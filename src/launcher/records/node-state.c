@@ -18,12 +18,16 @@
 #include "sha256.h"
 
 static int state = -1;
-static bool checks;
-static const char *state_directory, *node_view;
+static bool checks, accepts_stopped;
+static const char *state_directory, *node_view, *state_path;
+
+void accept_stopped_node(bool yes) { accepts_stopped = yes; }
 
 bool open_node_state(const char *folder) {
   static unsigned char head[STATE_HEAD_BYTES];
-  state = private_descriptor(open(text("%s/" STATE_NAME, folder), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  if (state >= 0) close(state);
+  state_path = text("%s/" STATE_NAME, folder);
+  state = private_descriptor(open(state_path, O_RDONLY | O_NONBLOCK | O_CLOEXEC));
   if (state < 0) return false;
   struct stat file;
   /* Records make us write files, so nobody else may have chosen their directory. */
@@ -33,10 +37,40 @@ bool open_node_state(const char *folder) {
     checks = take_u8(&fields);
     state_directory = take_text(&fields);
     node_view = take_text(&fields);
-    if (!fields.bad && format == RECORD_FORMAT && pid > 0 && pid <= INT_MAX && kill((pid_t)pid, 0) == 0) return true;
+    bool is_usable = pid == 0 ? accepts_stopped : pid <= INT_MAX && kill((pid_t)pid, 0) == 0;
+    if (!fields.bad && format == RECORD_FORMAT && is_usable) return true;
   }
   close(state);
+  state = -1;
   return false;
+}
+
+struct fields read_saved_builds(void) {
+  const off_t start = STATE_HEAD_BYTES + 4 * (STATE_SLOTS + MARK_SLOTS + 2 * CONFIRMED_ANSWERS);
+  struct stat file;
+  bool has_builds = fstat(state, &file) == 0 && file.st_size > start && file.st_size - start <= RECORD_MAX_BYTES;
+  size_t size = has_builds ? (size_t)(file.st_size - start) : 0;
+  unsigned char *bytes = reallocate(NULL, size + 1);
+  return (struct fields){bytes, bytes + size, pread(state, bytes, size, start) != (ssize_t)size};
+}
+
+void remove_stopped_state(void) {
+  struct stat opened, named;
+  if (fstat(state, &opened) == 0 && stat(state_path, &named) == 0 && opened.st_ino == named.st_ino) unlink(state_path);
+}
+
+int open_reports(void) {
+  struct stat file;
+  int reports = private_descriptor(open(in_state_directory(REPORTS_NAME), O_WRONLY | O_APPEND | O_NONBLOCK | O_CLOEXEC));
+  if (reports < 0 || (fstat(reports, &file) == 0 && file.st_size < REPORTS_MAX_BYTES)) return reports;
+  close(reports);
+  return -1;
+}
+
+/* One write keeps the line in one piece. The first newline ends a line that a full disk has cut short. */
+bool append_report(int reports, const char *line) {
+  const char *whole = text("\n%s\n", line);
+  return write(reports, whole, strlen(whole)) == (ssize_t)strlen(whole);
 }
 
 bool node_checks_records(void) { return checks; }

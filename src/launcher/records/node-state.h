@@ -1,11 +1,21 @@
-/* Reads what a running node publishes for launchers. Spec: src/repeats/published-state.ts. */
+/* Reads what a node publishes for launchers. Spec: src/repeats/published-state.ts. */
 #ifndef HG_NODE_STATE_H
 #define HG_NODE_STATE_H
 
-#include "../platform.h"
+#include "../wire.h"
 
 /* Opens the state of the node whose socket is in `folder`. False unless that node runs as our user and keeps call records. */
 bool open_node_state(const char *folder);
+
+/* Has `open_node_state` accept what a node has left when it stopped. That holds only for the builds that it has saved. */
+void accept_stopped_node(bool yes);
+/* Empty unless the node has stopped. Spec: src/cli/build/saved-builds.ts */
+struct fields read_saved_builds(void);
+void remove_stopped_state(void);
+
+/* Opens the file of reports, unless too many of them are unread. Spec: src/repeats/reports.ts */
+int open_reports(void);
+bool append_report(int reports, const char *line);
 
 /* Whether the node wants to plan each call before a launcher repeats it. */
 bool node_checks_records(void);

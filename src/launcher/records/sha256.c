@@ -106,3 +106,10 @@ void end_sha256(struct sha256 *hash, unsigned char digest[DIGEST_BYTES]) {
   add_to_sha256(hash, padding, count);
   for (int i = 0; i < DIGEST_BYTES; i++) digest[i] = (unsigned char)(hash->state[i / 4] >> (24 - 8 * (i % 4)));
 }
+
+void end_sha256_in_hex(struct sha256 *hash, char hex[DIGEST_HEX_BYTES]) {
+  unsigned char digest[DIGEST_BYTES];
+  end_sha256(hash, digest);
+  for (int i = 0; i < 2 * DIGEST_BYTES; i++) hex[i] = "0123456789abcdef"[digest[i / 2] >> (i % 2 ? 0 : 4) & 15];
+  hex[2 * DIGEST_BYTES] = '\0';
+}

@@ -4,7 +4,7 @@
 
 #include "../platform.h"
 
-enum { DIGEST_BYTES = 32 };
+enum { DIGEST_BYTES = 32, DIGEST_HEX_BYTES = 2 * DIGEST_BYTES + 1 };
 
 struct sha256 {
   uint32_t state[8];
@@ -15,5 +15,6 @@ struct sha256 {
 struct sha256 begin_sha256(void);
 void add_to_sha256(struct sha256 *hash, const void *bytes, size_t count);
 void end_sha256(struct sha256 *hash, unsigned char digest[DIGEST_BYTES]);
+void end_sha256_in_hex(struct sha256 *hash, char hex[DIGEST_HEX_BYTES]);
 
 #endif

@@ -18,9 +18,9 @@ struct key in_hex(const unsigned char *digest) {
 }
 
 struct key end_key(struct sha256 *hash) {
-  unsigned char digest[DIGEST_BYTES];
-  end_sha256(hash, digest);
-  return in_hex(digest);
+  struct key key;
+  end_sha256_in_hex(hash, key.hex);
+  return key;
 }
 
 bool is_same_inode(const struct stat *one, const struct stat *other) {

@@ -109,22 +109,12 @@ const char *ask(const char *query, struct bytes *json) {
 }
 
 /* A report stays on disk for a while, so it has only the variables that say where its build's data may go. */
-static struct bytes begin_report(void) {
-  static const char *const NAMES[] = BUILD_VARIABLES;
-  char *variables[sizeof NAMES / sizeof *NAMES], **next = variables;
-  for (const char *const *name = NAMES; *name != NULL; name++)
-    if (getenv(*name) != NULL) *next++ = text("%s=%s", *name, getenv(*name));
-  *next = NULL;
-  return begin_message(variables);
-}
+static struct bytes begin_report(void) { return begin_message(build_variables()); }
 
-/* One write keeps the line in one piece. The first newline ends a line that a full disk has cut short. */
 static bool send_report(struct bytes *json) {
-  const char *line = text("\n" COMMAND_REPORT "%s\n", whole_text(json));
-  struct stat file;
-  int fd = open(in_state_directory(REPORTS_NAME), O_WRONLY | O_APPEND | O_NONBLOCK | O_CLOEXEC);
-  bool is_sent = fstat(fd, &file) == 0 && file.st_size < REPORTS_MAX_BYTES && write(fd, line, strlen(line)) == (ssize_t)strlen(line);
-  close(fd);
+  int reports = open_reports();
+  bool is_sent = append_report(reports, text(COMMAND_REPORT "%s", whole_text(json)));
+  close(reports);
   return is_sent;
 }
 
