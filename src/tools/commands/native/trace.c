@@ -109,6 +109,7 @@ static bool attach(pid_t program) {
 }
 
 static void follow(pid_t program) {
+  before_leaving = release_cores;
   begin_hashing(COMMAND_HASHED_MAX_BYTES);
   for (;;) {
     siginfo_t change;

@@ -4,9 +4,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "cores.h"
-
 struct verdict *verdict;
+void (*before_leaving)(void);
 
 bool share_verdict(void) {
   verdict = mmap(NULL, sizeof *verdict, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -17,6 +16,6 @@ bool share_verdict(void) {
 void give_up(const char *reason, const char *cause) {
   snprintf(verdict->cause, sizeof verdict->cause, "%s", cause);
   snprintf(verdict->reason, sizeof verdict->reason, "%s", reason);
-  release_cores();
+  if (before_leaving != NULL) before_leaving();
   _exit(0);
 }

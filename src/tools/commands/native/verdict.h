@@ -19,4 +19,7 @@ bool share_verdict(void);
 /* Ends the tracer. The command goes on untouched. */
 _Noreturn void give_up(const char *reason, const char *cause);
 
+/* What `give_up` must undo first, or NULL. */
+extern void (*before_leaving)(void);
+
 #endif
