@@ -72,6 +72,7 @@ export const READ_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/tools/cc/make-components.ts': "compares the node's drives with each call's",
   'src/tools/cc/option-allowlist/option.ts': "reads a variable of the node's own, which only tests set",
   'src/tools/cc/sharing/': 'gives advice',
+  'src/tools/commands/untouched-compiles.ts': 'looks for a program of our own, for calls that get no record',
   'src/tools/rustc/build-script.ts': 'finds directories for privacy, which a record leaves to the node',
   'src/tools/shared/observed/processor.ts': 'notes that its answer ends with the node',
   'src/tools/rustc/rustc-identity.ts': "finds the toolchains in the node's own RUSTUP_HOME",
