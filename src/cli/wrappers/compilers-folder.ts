@@ -18,6 +18,7 @@ import { ifThere } from '../../base/files/if-there.ts'
 import { makeFolder } from '../../base/files/make-folder.ts'
 import { realName } from '../../base/launcher/wrapper-record.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
+import { COMMAND_STARTERS } from '../../base/programs/build-systems.ts'
 import type { Random } from '../../base/random.ts'
 import { moduleScanners } from '../cc/compiler-programs.ts'
 import { COMPILE_RECORDERS, isRunByTool, WRAPPED_BUILD_TOOLS } from './build-tools.ts'
@@ -26,6 +27,7 @@ import { compilerAt, compilersToWrap } from './compilers-in-path.ts'
 import { compilersRoot, compilersRoots } from './compilers-root.ts'
 import { mirrorDataFiles } from './data-files.ts'
 import { type LauncherProgram, nodeLauncherScript } from './launcher-program.ts'
+import { linkSharedTree, ownWrappers } from './linked-trees.ts'
 import { isDirectory, linkSurroundings, shadowingSiblings, siblingsIn } from './mirror.ts'
 import { type Preload, preloadLibrary } from './preload.ts'
 import { findProgram, isProgram, pathWithout } from './programs-in-path.ts'
@@ -78,16 +80,21 @@ export class CompilersFolder {
   /** Returns `path` with each directory of wrappers before the directory that it mirrors, and `hgbuild` first. */
   prepare(path: string, { withNice = false, withPreload = false }: PreparedPath = {}): string {
     const others = compilersRoots(this.#stateDirectory).reduce(pathWithout, path)
-    const wrapped = new Map([
-      ...compilersToWrap(others, this.#ownFile()),
-      ...this.#buildToolsIn(others, withPreload ? WRAPPED_BUILD_TOOLS : []),
-    ])
+    const compilers = compilersToWrap(others, this.#ownFile())
+    const withCompilers = new Set([...compilers.keys()].map((program) => dirname(program)))
+    // The shared tree is the same whichever of its tools an environment hides.
+    const ofCompilers = others.split(delimiter).filter((entry) => entry !== '' && withCompilers.has(resolve(entry)))
+    const toolsIn = (entries: string) => this.#buildToolsIn(entries, withPreload ? WRAPPED_BUILD_TOOLS : [])
+    const wrapped = new Map([...compilers, ...toolsIn(ofCompilers.join(delimiter)), ...toolsIn(others)])
     const nice = withNice ? findProgram('nice', others) : undefined
     const led = new Set([...wrapped.keys()].map((program) => dirname(program)))
     for (const file of shadowingSiblings(led, others)) {
       if (!wrapped.has(file) && compilerAt(file, this.#ownFile()) === file) wrapped.set(file, [file])
     }
-    const folder = this.#fill('path', wrapped, nice === undefined ? [] : [['nice', [nice]]])
+    const tools = new Map([...wrapped].filter(([program]) => !withCompilers.has(dirname(program))))
+    const rest = new Map([...wrapped].filter(([program]) => !tools.has(program)))
+    const shared = this.#fill('path', rest, nice === undefined ? [] : [['nice', [nice]]])
+    const folder = tools.size === 0 ? shared : this.#makeLinked(shared, tools)
     this.#install(join(folder, 'hgbuild'), [], [])
     for (const root of compilersRoots(this.#stateDirectory)) this.#refresh(root, folder)
     const entries = others.split(delimiter).flatMap((entry) => {
@@ -185,7 +192,7 @@ export class CompilersFolder {
   }
 
   #refreshTree(folder: string, wrappers: Wrappers): void {
-    this.#installAll(folder, wrappers)
+    this.#installAll(folder, ownWrappers(folder, wrappers))
     for (const name of readdirSync(folder)) {
       const own = name.replace(/\.(?:cmd|exe)$/, '') // Such as `hgbuild`, and all wrappers of early versions.
       // Leave the mirror's dangling directory links alone.
@@ -220,6 +227,27 @@ export class CompilersFolder {
     for (const real of new Set(mirrored.map((file) => dirname(file)))) {
       linkSurroundings({ top, mirror: join(top, nameBelow(real)), real })
     }
+    return this.#markAsUsed(top)
+  }
+
+  /** Makes the tree for build tools in directories without compilers. Its record lists the shared wrappers too. */
+  #makeLinked(shared: string, programs: Wrappers): string {
+    const compilers = readRecord(shared)
+    const tools = new Map([...programs].map(([file, behind]) => [nameBelow(file), behind]))
+    const wrappers = new Map([...compilers, ...tools])
+    const top = join(dirname(shared), `path-${shortDigest(JSON.stringify([shared, ...tools]))}`)
+    makeOwnFolder(dirname(top), basename(top))
+    for (const name of tools.keys()) makeOwnFolder(top, dirname(name))
+    linkSharedTree(top, shared, tools, compilers)
+    this.#installAll(top, ownWrappers(top, wrappers))
+    this.#write(join(top, RECORD), JSON.stringify([...wrappers])) // Only now may another build refresh it.
+    // Nothing is looked for beside make or ninja.
+    for (const real of [...programs.keys()].filter((file) => !COMMAND_STARTERS.includes(basename(file))).map(dirname))
+      linkSurroundings({ top, mirror: join(top, nameBelow(real)), real })
+    return this.#markAsUsed(top)
+  }
+
+  #markAsUsed(top: string): string {
     const now = this.#components.clock.wallTime() / 1000
     utimesSync(top, now, now)
     return top

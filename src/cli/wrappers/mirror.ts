@@ -88,7 +88,7 @@ const TOOLCHAIN_TOOL = new RegExp(
 /** A larger directory above a compiler, such as /tmp or /nix/store, is no part of its toolchain. */
 const ENTRIES_MAX = 500
 
-function linkInto(mirror: string, real: string, names: readonly string[]): void {
+export function linkInto(mirror: string, real: string, names: readonly string[]): void {
   const present = new Set(namesIn(mirror))
   for (const name of names) {
     // Another build may create the link first, and not every file system supports links.
@@ -97,7 +97,7 @@ function linkInto(mirror: string, real: string, names: readonly string[]): void 
 }
 
 /** Names that begin with a dot are reserved for our own files. */
-function namesIn(folder: string): readonly string[] {
+export function namesIn(folder: string): readonly string[] {
   return (ifThere(() => readdirSync(folder)) ?? []).filter((name) => !name.startsWith('.'))
 }
 
