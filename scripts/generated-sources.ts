@@ -8,6 +8,7 @@ import * as limits from '../src/base/limits/limits.ts'
 import { COMMAND_STARTERS, WRAPPED_BUILD_SYSTEMS } from '../src/base/programs/build-systems.ts'
 import { ARCHITECTURES } from '../src/base/programs/compiler-name.ts'
 import { DEFAULT_TOOL } from '../src/base/programs/tool-names.ts'
+import { HASHED_BYTES } from '../src/execution/privacy/file-parts.ts'
 import { MARKER_NAME } from '../src/execution/privacy/marker.ts'
 import * as messages from '../src/protocols/launcher-messages.ts'
 import { SCAN_DEPS } from '../src/toolchain/compiler-names.ts'
@@ -63,6 +64,7 @@ function constants(): string {
     BUILD_VARIABLES,
     RESTORED_VARIABLE,
     MARKER_NAME,
+    HEAD_DIGEST_BYTES: HASHED_BYTES,
     C_COMPILER_NAMES: TOOLS[DEFAULT_TOOL].programs.names,
     OTHER_COMPILER_NAMES: others.flatMap(({ programs }) => programs.names),
     ANALYZER_NAMES: [

@@ -107,16 +107,11 @@ function recordGivenUp(components: AgentComponents, call: LauncherCall): void {
   record(components, call, planned, { kind: 'finished', place: { at: 'local', reason } })
 }
 
-/** Records a call that has run without the node, like one that the node has left untouched. */
+/** Records a call that has run while the node was starting. */
 export function recordEarlyCall(components: AgentComponents, call: LauncherCall, exitCode: number): void {
-  const { describe, privacy, namedPaths } = components
   const reason = 'node-starting'
-  const planned = { ...describe(call), kind: 'untouched', reason, light: false } as const
-  const outputs = outputsOf(namedPaths(call.hello.compiler, call.hello.args), planned)
-  const outputsEnded = privacy.trackOutputs(call, outputs, 'written')
-  const isPrivate = privacy.ofJob({ call }) !== undefined
-  const finished = { kind: 'finished', place: { at: 'local', reason }, exitCode } as const
-  record(components, call, { ...planned, isPrivate: outputsEnded() || isPrivate }, finished)
+  const planned = { ...components.describe(call), kind: 'untouched', reason, light: false, isPrivate: true } as const
+  record(components, call, planned, { kind: 'finished', place: { at: 'local', reason }, exitCode })
 }
 
 type CallEnd = Pick<ServedCall, 'finished' | 'isPrivate'>

@@ -4,6 +4,7 @@ import type { CommandSections, Context } from './command.ts'
 import { type CommandName, namingTerminal } from './command-name.ts'
 import { EXIT, type ExitCode, printError } from './exit-codes.ts'
 import { commandHelp, commandList, groupHelp, mainHelp } from './help.ts'
+import { startDeferredNode } from './nodes/deferred-node.ts'
 import { olderNodeNotice } from './nodes/older-node.ts'
 import { installedFolder, packageVersion } from './package-folder.ts'
 import { findCommand, parseCall } from './parse-command.ts'
@@ -43,6 +44,7 @@ export async function runHg(
       return EXIT.ok
     }
     const isVerbatim = call.flags.json === true || found.command.verbatim === true
+    if (found.command.followsBuild) await startDeferredNode(context)
     try {
       return await found.command.run(call, {
         ...context,

@@ -96,6 +96,7 @@
 #define BUILD_VARIABLES {"HG_REMOTE", "HG_MARKED_BUILD", "HG_MESH_KEY", "HG_PEER", "HG_CACHE_REMOTE_MODE", "HG_HOME", "HG_SOCKET_DIR", "HG_BUILD", "HG_NODE_STARTED", "HG_LAUNCHER_ACTIVE", "HG_CACHE", "HG_VERIFY", "HG_FALLBACK", "HG_COMPATIBLE", "HG_DEBUG_INFO", "HG_ALL_CORES", "HG_IGNORE_TRACER", "HG_VERBOSE", "HG_QUIET", NULL}
 #define RESTORED_VARIABLE "HG_VARIABLES_RESTORED"
 #define MARKER_NAME ".hybridgrid-local-only"
+#define HEAD_DIGEST_BYTES 65536
 #define C_COMPILER_NAMES {"cc", "gcc", "c++", "g++", "clang", "clang++", NULL}
 #define OTHER_COMPILER_NAMES {"rustc", "clippy-driver", "nvcc", NULL}
 #define ANALYZER_NAMES {"clang-scan-deps", "clang-tidy", NULL}

@@ -18,7 +18,7 @@
 #include "text.h"
 #include "traced.h"
 
-enum { POLL_MS = 10, DESCRIPTOR_LAST = 255 };
+enum { POLL_MS = 10, DESCRIPTORS_MAX = 16384 };
 
 static struct saved_build saved;
 static bool is_quiet, is_wanted, has_failed;
@@ -55,7 +55,7 @@ static void leave_build(const char *log) {
   dup2(null, STDIN_FILENO);
   dup2(out < 0 ? null : out, STDOUT_FILENO);
   dup2(STDOUT_FILENO, STDERR_FILENO);
-  for (int fd = STDERR_FILENO + 1; fd <= DESCRIPTOR_LAST; fd++) close(fd);
+  for (int fd = STDERR_FILENO + 1; fd < DESCRIPTORS_MAX; fd++) close(fd);
 }
 
 static pid_t start_node(void) {
@@ -137,10 +137,10 @@ const char *early_summary(int64_t elapsed_ms) {
 bool await_node_in_background(void) {
   close_start_fifo();
   if (!is_wanted || has_failed || fork() != 0) return false;
+  restore_signals();
   leave_build("/dev/null");
-  while (!connect_to_agent()) {
-    if (now_ms() - wanted_at > NODE_START_MS) _exit(0);
-    poll(NULL, 0, POLL_MS);
-  }
-  return true;
+  for (; now_ms() - wanted_at < NODE_START_MS; poll(NULL, 0, POLL_MS))
+    if (connect_to_agent()) return true;
+  remove_stopped_state();
+  _exit(0);
 }

@@ -181,6 +181,8 @@ void run_known_build(char **args) {
   struct call call = {.tool = "hgbuild", .compiler = text("%s/dist/hgbuild.js", package), .args = args};
   bool has_node = connect_to_agent();
   install_signal_handlers(close_start_fifo);
+  /* Our messages must not end the build, or change its exit code, if nobody reads them. SIG_IGN would be inherited. */
+  if (signal(SIGPIPE, SIG_IGN) != SIG_IGN) sigaction(SIGPIPE, &(struct sigaction){.sa_handler = ignore}, NULL);
   struct run run;
   bool known = has_node ? send_build(&call) && receive_next_step(&run, FIRST_ANSWER_MS) == NEXT_RUN : prepare_early_build(&call, &run);
   if (known && why_not_runnable(run.argv[0]) == 0) {

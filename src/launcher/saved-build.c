@@ -80,7 +80,8 @@ static bool may_be_marker(const char *name) {
     if (isalpha((unsigned char)*name)) letters[count++] = (char)tolower((unsigned char)*name);
   letters[count] = '\0';
   int words = !!strstr(letters, "hybrid") + !!strstr(letters, "grid") + !!strstr(letters, "local") + !!strstr(letters, "only");
-  return words >= 2 && count >= strlen("hybridgridlocalonly") - 1 && strstr(letters, "compilers") == NULL; /* Our wrappers. */
+  bool has_end = strstr(letters, "local") || strstr(letters, "only") || strstr(letters, "locaolnly");
+  return words >= 2 && has_end && count >= strlen("hybridgridlocalonly") - 1;
 }
 
 static bool may_have_marker(const char *folder) {

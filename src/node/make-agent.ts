@@ -140,7 +140,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const { records, blobs } = client.localStore
   const commands = createCommandCache({ ...served, records, blobs, verified: verification.verified })
   const readOtherReport: typeof commands.readReport = (line, batch) =>
-    commands.readReport(line, batch) || readEarlyCall(served, line)
+    commands.readReport(line, batch) || readEarlyCall(served, line, batch)
   const reporters = { noteRepeatedLink: tools.noteRepeatedLink, readOtherReport }
   const repeats = makeRepeats(basics, { ...served, loadInterest, speculator, ...reporters })
   const agent: AgentComponents = { ...served, recorder: repeats.recorder, revise: commands.revise }

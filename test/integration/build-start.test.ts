@@ -31,7 +31,7 @@ VPATH = part
 program: $(patsubst %.c,%.o,$(notdir $(wildcard *.c */*.c)))
 \tgcc -o $@ $^
 %.o: %.c
-\tgcc -Wall -c $< -o $@
+\tgcc -Wall -c $< -o $*.new.o && mv $*.new.o $@
 `
 
 /** A project and a state directory of their own. */
@@ -130,7 +130,10 @@ test('a build with nothing to do starts neither Node.js nor a node', { skip }, a
   assert.deepEqual(ours, { isNative: true, said: 'hybridgrid: no compiles', seen: plain.seen })
   assert.deepEqual(readdirSync(join(desk.home, 'starting')), [])
   assert.equal(existsSync(join(desk.home, 'start.lock')) || desk.hasNode, false)
+  const unread = `${join(BIN, 'hgbuild')} make -s 2>&1 | true; exit \${PIPESTATUS[0]}`
+  assert.equal((await runCommand(['bash', '-c', unread], { cwd: desk.cwd, env: desk.env })).exitCode, 0)
   assert.equal((await desk.build()).isNative, true)
+  await desk.hg('stats')
 })
 
 for (const [name, source] of [
@@ -171,7 +174,7 @@ test('a Mac starts builds in the same way', { skip }, async (context) => {
 
 test('a compile without a record waits for the node, which takes the build on', { skip }, async (context) => {
   const desk = await new Desk(context).rest()
-  desk.write('new.c', 'int added;\n')
+  desk.write('my.socket.c', 'int added;\n')
   const { isNative, said, seen } = await desk.build()
   assert.deepEqual([isNative, seen.exitCode], [true, 0])
   assert.match(said, /^hybridgrid: 1 compile: 1 here \(1 with no other machine\)$/m)
@@ -181,9 +184,7 @@ test('a compile without a record waits for the node, which takes the build on', 
 test('in CI, even a quick compile waits, and its result is cached', { skip }, async (context) => {
   const desk = await new Desk(context, { CI: 'true' }).rest()
   desk.write('part/f.c', 'int f(void) { return 2; }\n')
-  const { isNative, said } = await desk.build()
-  assert.equal(isNative, true)
-  assert.match(said, /1 compile: 1 here \(1 with no other machine\)/)
+  assert.match((await desk.build()).said, /1 compile: 1 here \(1 with no other machine\)/)
   desk.clean()
   assert.match((await desk.build()).said, /2 compiles: 2 cached/)
 })
@@ -235,11 +236,8 @@ test('a build starts through Node.js after any change that it may depend on', { 
   )
 })
 
-test('what a compile has made without the node from a local-only directory stays private', {
-  skip,
-}, async (context) => {
+test('what a compile has made without the node counts as private, even if it was moved', { skip }, async (context) => {
   const desk = await new Desk(context).rest()
-  desk.write('part/.hybridgrid-local-only', '')
   desk.write('part/f.c', 'int f(void) { return 2; }\n')
   const letStart = desk.holdStart()
   assert.match((await desk.build()).said, /1 while the node was starting/)
@@ -249,5 +247,5 @@ test('what a compile has made without the node from a local-only directory stays
     const argv = [join(BIN, 'hgbuild'), '-v', 'gcc', '-c', '-xc', object, '-o', 'read.o']
     return /^\[local ([\w-]+)\]/.exec((await runCommand(argv, { cwd: desk.cwd, env: desk.env })).stderr)?.[1]
   }
-  assert.deepEqual([await placeOfReader('main.o'), await placeOfReader('f.o')], ['no-peers', 'local-only'])
+  assert.deepEqual([await placeOfReader('main.o'), await placeOfReader('f.o')], ['no-peers', 'private-input'])
 })

@@ -46,6 +46,7 @@ export async function savedCall(
   // A node must hear of `--no-remote` even if nothing is compiled, and must not inherit fakeroot's library.
   if (!allowsRemote(Object.entries(env)) || cachesCommands(env) || isOff(env['HG_FALLBACK']) || env['LD_PRELOAD'])
     return undefined
+  if (env['CI'] && !isOff(env['CI'])) return undefined // The job's next step may need the node.
   const forNode = {
     ...variables,
     ...automaticNodeVariables(),
@@ -55,8 +56,7 @@ export async function savedCall(
   const settings = await nodeSettings({}, { stateDirectory, cwd, env: { ...env, ...forNode } })
   const needsNode =
     settings.cacheRemote !== undefined ||
-    ['HG_CACHE_REMOTE', 'HG_CACHE', 'HG_VERIFY', 'HG_PEER'].some((name) => env[name]) ||
-    (Boolean(env['CI']) && !isOff(env['CI']))
+    ['HG_CACHE_REMOTE', 'HG_CACHE', 'HG_VERIFY', 'HG_PEER'].some((name) => env[name])
   const at = started.findIndex((word, index) => word !== command[index])
   // Mirrors `name_call` in saved-build.c.
   const named = [program, realpathSync.native(cwd), fileView, `${args.length}`, ...args, ...stableVariables(given)]

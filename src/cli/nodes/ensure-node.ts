@@ -20,7 +20,7 @@ export type EnsuredNode =
     }
 
 /** A node started by `hgbuild` exits after this long without work: enough to span an edit and rebuild. */
-const IDLE_EXIT_MS = 15 * 60_000
+export const IDLE_EXIT_MS = 15 * 60_000
 
 export const AUTOMATIC_NODE_FLAGS: readonly string[] = ['--idle-exit-ms', String(IDLE_EXIT_MS)]
 

@@ -94,9 +94,8 @@ export class OutputRecords {
     return this.#file.isAvailable
   }
 
-  /** `written` says that the call has already run. */
-  begin(inputFolders: InputFolders, paths: readonly string[], state?: 'written'): RunningOutputs {
-    const before = state === 'written' ? [] : paths.map(fileStat).map(stampOf)
+  begin(inputFolders: InputFolders, paths: readonly string[]): RunningOutputs {
+    const before = paths.map(fileStat).map(stampOf)
     let isPrivate = false
     const mayBePrivate = () => isPrivate || inputFolders.deferred.size > 0
     const examine = (path: string, at: number): readonly Output[] => {

@@ -128,17 +128,12 @@ export class Privacy {
    * Passes a call's input directories on to the files that it may write. The returned function ends that, and tells whether they are private.
    * It takes the files that the call's launcher still holds back, by name.
    */
-  trackOutputs(
-    call: Call,
-    names: readonly string[],
-    state?: 'written',
-  ): (held?: ReadonlyMap<string, Uint8Array>) => boolean {
+  trackOutputs(call: Call, names: readonly string[]): (held?: ReadonlyMap<string, Uint8Array>) => boolean {
     const inputs = this.#inputsOf(call)
     const realFolders = new Map<string, string>()
     const outputs = this.#components.outputs.begin(
       inputs.inputFolders(),
       names.map((name) => this.#outputPath(call, name, realFolders)),
-      state,
     )
     this.#outputsOfCalls.set(call.times, outputs)
     const pathOf = (name: string) => this.#outputPath(call, name, realFolders)

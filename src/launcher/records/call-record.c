@@ -84,6 +84,8 @@ static void note_failure(struct record *record, enum record_failure failure) {
 static void note_last_run(struct record *record) {
   const char *cost = strstr(record->summary, ",\"costMs\":");
   record->last.cost_ms = cost == NULL ? 0 : (double)strtol(strchr(cost, ':') + 1, NULL, 10);
+  const char *outputs = strstr(record->summary, ",\"outputs\":[");
+  record->last.outputs = text("%s", outputs == NULL ? "" : outputs);
   record->last.is_compile = strstr(record->summary, ",\"compile\":true") != NULL;
 }
 
@@ -93,9 +95,9 @@ static bool find_version(struct record *record) {
   bool is_found = false;
   off_t offset = 0;
   for (int read = 0; !is_found && read < RECORD_VERSIONS_MAX && read_version(fd, &offset, record); read++) {
-    if (read == 0) note_last_run(record);
     enum record_failure failure = compare(record);
     is_found = failure == FAILURE_NONE;
+    if (read == 0 || is_found) note_last_run(record);
     if (!is_found) note_failure(record, failure);
   }
   close(fd);

@@ -11,6 +11,8 @@ struct last_run {
   bool is_compile;
   /* 0 if it is unknown. */
   double cost_ms;
+  /* Its list of outputs in JSON, and whatever follows that. */
+  const char *outputs;
 };
 
 /* Exits if the call has a record that still holds. Otherwise nothing is written or printed, and the hello asks for a record. */

@@ -18,6 +18,7 @@
 #include "sha256.h"
 
 static int state = -1;
+static ino_t state_inode;
 static bool checks, accepts_stopped;
 static const char *state_directory, *node_view, *state_path;
 
@@ -34,6 +35,7 @@ bool open_node_state(const char *folder) {
   if (fstat(state, &file) == 0 && file.st_uid == user_id() && read(state, head, sizeof head) == sizeof head) {
     struct fields fields = {head, head + sizeof head, false};
     uint32_t format = take_u32(&fields), pid = take_u32(&fields);
+    state_inode = file.st_ino;
     checks = take_u8(&fields);
     state_directory = take_text(&fields);
     node_view = take_text(&fields);
@@ -55,8 +57,8 @@ struct fields read_saved_builds(void) {
 }
 
 void remove_stopped_state(void) {
-  struct stat opened, named;
-  if (fstat(state, &opened) == 0 && stat(state_path, &named) == 0 && opened.st_ino == named.st_ino) unlink(state_path);
+  struct stat named;
+  if (stat(state_path, &named) == 0 && named.st_ino == state_inode) unlink(state_path);
 }
 
 int open_reports(void) {

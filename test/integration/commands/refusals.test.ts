@@ -38,6 +38,13 @@ const REFUSED: readonly (Rule & { readonly reason: string })[] = [
   { name: 'a hard link', reason: 'special-output', script: 'echo x > a; ln a b' },
   { name: 'an old time', reason: 'special-output', script: 'touch -d @1000 old' },
   { name: 'a moved directory', reason: 'special-output', setup: 'mkdir a; touch a/f', script: 'mv a b' },
+  {
+    name: 'a thread that starts a program',
+    reason: 'unobservable',
+    setup: `echo 'void *run(void *a) { execl("/bin/true", "true", a); }
+      int main() { long t; pthread_create(&t, 0, run, 0); for (;;) getppid(); }' | gcc -std=c89 -w -xc - -pthread`,
+    script: './a.out',
+  },
   { name: 'a debugger', reason: 'any', script: "gdb -q -batch -ex run /bin/true 2>&1 | grep -c 'exited normally'" },
   { name: 'LeakSanitizer', reason: 'any', setup: LEAKING, script: "./a.out 2>&1 | grep -c 'detected memory leaks'" },
   {

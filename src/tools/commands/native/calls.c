@@ -113,6 +113,8 @@ static void before_call(struct thread *thread) {
   if (action == SET_UP_RING) check_ring_setup(thread);
   if (action == ENTER_RING) check_ring(thread, fd);
   if (action == COUNT_CORES) note_fact('c');
+  /* The thread would get the ID of its process, which the kernel tells only to a tracer that reaps its stops. */
+  if (action == EXECUTE && syscall(SYS_tgkill, thread->id, thread->id, 0) < 0) give_up("unobservable", "a thread that starts a program in its own process");
   if (action == DEBUG) give_up("unobservable", "a debugger");
 }
 

@@ -113,14 +113,16 @@ static void follow(pid_t program) {
   begin_hashing(COMMAND_HASHED_MAX_BYTES);
   for (;;) {
     siginfo_t change;
-    if (waitid(P_ALL, 0, &change, WEXITED | WSTOPPED | WNOWAIT | __WALL) < 0) {
+    set_waiting(true);
+    int result = waitid(P_ALL, 0, &change, WEXITED | WSTOPPED | WNOWAIT | __WALL);
+    set_waiting(false);
+    if (result < 0) {
       if (errno != EINTR) return;
     } else if (change.si_code == CLD_TRAPPED || change.si_code == CLD_STOPPED) {
       handle_stop(thread_of(change.si_pid), change.si_status);
     } else {
       handle_end(program, thread_of(change.si_pid));
     }
-    release_cores_if_due();
   }
 }
 
