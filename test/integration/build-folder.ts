@@ -48,6 +48,11 @@ export class BuildFolder {
     return this.run(join(BIN, 'hgbuild'), ...words)
   }
 
+  /** Starts a node as a build does. A known build would not, unless it is verbose. */
+  async startNode(): Promise<void> {
+    await this.hgbuild('-v', 'true')
+  }
+
   async stopNode(): Promise<void> {
     await this.run(join(BIN, 'hg'), 'node', 'stop')
   }

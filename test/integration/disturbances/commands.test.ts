@@ -32,7 +32,8 @@ import { type Step, startRelay } from './relay.ts'
 
 const skip = (process.platform !== 'linux' && 'needs Linux') || programsMissing('gcc', 'make')
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-disturbed-')))
-const env = { ...machineEnvironment(), HG_AHEAD: 'off' }
+const PATH = `${join(import.meta.dirname, '../../../bin')}:${machineEnvironment()['PATH']}`
+const env = { ...machineEnvironment(), PATH, HG_AHEAD: 'off' }
 const usual = settingIn(root)
 after(async () => {
   await usual.node.signal('SIGKILL')

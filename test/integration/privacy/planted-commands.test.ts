@@ -156,7 +156,8 @@ test('no text of a private command reaches a peer, a bucket or an export', { ski
   const [projects, earlier] = [twinsOf(PROJECTS), twinsOf(BEFORE_MARKER)]
   const node = await startLoopbackNode(root, 'client', { meshKey: MESH_KEY })
   undo(t, () => stopLoopbackNodes([node]))
-  const env = { ...node.env, ...storage.variables('bucket', 'ann') }
+  const PATH = `${join(import.meta.dirname, '../../../bin')}:${process.env['PATH']}`
+  const env = { ...node.env, PATH, ...storage.variables('bucket', 'ann') }
   const client = { env }
 
   // A marker cannot take back what was sent, so these are built before there is a peer or a bucket.

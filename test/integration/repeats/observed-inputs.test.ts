@@ -166,7 +166,7 @@ test('the launcher of an observed compile notices a change of', { skip }, async 
     ) as [string, string]
     await folder.assertRepeated(`${native} && ${portable}`, 2)
     await folder.stopNode()
-    await folder.hgbuild('true')
+    await folder.startNode()
     await nodeListens(folder)
     assert.deepEqual([await folder.repeatedBy(native), await folder.repeatedBy(portable)], [0, 1])
   })

@@ -54,7 +54,7 @@ export class RepeatFolder extends BuildFolder {
   /** Runs a shell command twice. Launchers must serve this many calls of the second run. */
   async assertRepeated(command: string, calls: number): Promise<void> {
     // A call that starts the node has another environment than later ones, so its record would not serve them.
-    if (!existsSync(join(this.home, 'agent.sock'))) await this.hgbuild('true')
+    if (!existsSync(join(this.home, 'agent.sock'))) await this.startNode()
     await nodeListens(this)
     const { exitCode, stderr } = await this.shell(command)
     assert.equal(exitCode, 0, stderr)
