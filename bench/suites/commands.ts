@@ -127,7 +127,7 @@ async function containerJobs(setup: Setup): Promise<Builds> {
   for (const { machine, archive } of [ours, without]) await machine.sh(`hg cache export ${archive}`)
   return inTurns(setup, async (side) => {
     await container.empty()
-    const job = `export CI=true; hg cache import ${side.archive}; ${side.make}; hg cache export --used ~/next`
+    const job = `hg cache import ${side.archive}; ${side.make}; hg cache export --used ~/next`
     return build(setup, { ...side, machine: container, make: job }, 'timed')
   })
 }

@@ -34,7 +34,7 @@ export const curlWithManual: CommandProject = {
     await rm(join(tree, 'src/tool_hugehelp.c'))
     await configure(tree, '--without-ssl', '--without-libpsl')
   },
-  commandHits: 600,
+  commandHits: 900,
 }
 
 export const cpythonWithGenerators: CommandProject = {
@@ -43,8 +43,8 @@ export const cpythonWithGenerators: CommandProject = {
     await cpython.fetch(tree)
     await configure(tree)
   },
-  // Most of its links are cheap, and its generators run an interpreter that holds the time of its build.
-  commandHits: 1,
+  // These are the links of its modules. Its generators run an interpreter that holds the time of its build.
+  commandHits: 70,
 }
 
 /** The first routines in double precision. */
