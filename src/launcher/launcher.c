@@ -36,10 +36,11 @@ int main(int argc, char **argv) {
   prepare_ending(&call);
   bool is_nested = getenv(GUARD_VARIABLE) != NULL && !call.is_followed;
   if (is_nested || (call.called_path != NULL && !call.is_relative) || !can_print()) exec_compiler();
-  if (!is_traced()) serve_early_call(&call);
+  bool has_tracer = is_traced();
+  if (!has_tracer) serve_early_call(&call);
   /* Only the node can tell an observed command all that a call within it has read. */
   if (command_tracer() != 0) name_record_in_hello(text(COMMAND_ENTRY "%ld", command_tracer()));
-  else if (!is_traced()) repeat_call(&call);
+  else if (!has_tracer) repeat_call(&call);
   bool connected = connect_to_agent();
   /* hgbuild.js starts a node and runs us again. A tracer would wait for that node to exit. */
   if (!connected && call.by_hgbuild && getenv("HG_NODE_STARTED") == NULL && !is_traced()) exec_node(argv + 1);

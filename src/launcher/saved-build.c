@@ -31,10 +31,6 @@ static bool is_volatile(const char *variable) {
   return false;
 }
 
-static int by_text(const void *one, const void *other) { return strcmp(*(char *const *)one, *(char *const *)other); }
-
-static void add_text(struct sha256 *hash, const char *text) { add_to_sha256(hash, text, strlen(text) + 1); }
-
 /* Mirrors `savedCall` in src/cli/build/saved-calls.ts. */
 static void name_call(const struct call *call, const char *cwd, char name[DIGEST_HEX_BYTES]) {
   struct sha256 hash = begin_sha256();

@@ -49,3 +49,5 @@ void *reallocate(void *old, size_t bytes) {
   if (fresh == NULL) fatal(EXIT_NO_FALLBACK, NULL, "out of memory");
   return fresh;
 }
+
+int by_text(const void *one, const void *other) { return strcmp(*(char *const *)one, *(char *const *)other); }

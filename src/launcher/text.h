@@ -9,6 +9,9 @@
 /* Formats a newly allocated string, like `asprintf`. */
 char *text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
+/* Compares two pointers to texts, for `qsort`. */
+int by_text(const void *one, const void *other);
+
 /* The last component of a path. */
 const char *base_name(const char *path);
 

@@ -1,5 +1,6 @@
 import { type AgentComponents, recordEarlyCall } from '../agent/agent.ts'
 import { isSha256 } from '../base/data/digest.ts'
+import { count } from '../base/data/shape.ts'
 import { ifThere } from '../base/files/if-there.ts'
 import { DESTINATION_VARIABLES } from '../base/launcher/build-variables.ts'
 import { EARLY_CALL_REPORT } from '../base/launcher/record-constants.ts'
@@ -7,8 +8,6 @@ import { callOf } from '../execution/calls/call.ts'
 import type { RepeatedBatch } from '../execution/privacy/privacy.ts'
 import { decodeFromLauncher } from '../protocols/launcher-codec.ts'
 import { RecordingLauncher } from './recording-launcher.ts'
-
-const isCount = (value: number) => Number.isSafeInteger(value) && value >= 0
 
 /**
  * Returns whether a line among the launchers' reports is about a call that has run while the node was starting. Its fields are
@@ -20,14 +19,14 @@ export function readEarlyCall(components: AgentComponents, line: string, batch: 
   const [, start, duration, code, hex = '', ...rest] = line.split('\t')
   const [wallTime = -1, localMs = -1, exitCode = -1] = [start, duration, code].map(Number)
   const given = ifThere(() => decodeFromLauncher(Buffer.from(hex, 'hex')))
-  if (given?.type !== 'hello' || ![wallTime, localMs, exitCode].every(isCount)) return true
+  if (given?.type !== 'hello' || ![wallTime, localMs, exitCode].every(count)) return true
   // Nobody has seen what it has read, so it has to count as private.
   const hello = { ...given, env: [...given.env, `${DESTINATION_VARIABLES.remote}=off`] }
   const launcher = new RecordingLauncher(hello)
   const call = callOf(hello, { now: components.clock.now() - localMs, wallTime }, launcher)
   const outputs = rest.flatMap((name, at) => {
     const [bytes, head = ''] = [Number(rest[at + 1]), rest[at + 2]]
-    return at % 3 === 0 && isCount(bytes) && isSha256(head) ? { name, bytes, digest: () => head } : []
+    return at % 3 === 0 && count(bytes) && isSha256(head) ? { name, bytes, digest: () => head } : []
   })
   components.privacy.noteRepeated(call, { folders: [], files: [], headers: () => [] }, outputs, batch)
   recordEarlyCall(components, { ...call, launcher, times: { localMs } }, exitCode)

@@ -2,6 +2,7 @@ import { realpathSync } from 'node:fs'
 import { sha256 } from '../../base/data/digest.ts'
 import { added, cleanText, count, fields, list, type Shaped, text } from '../../base/data/shape.ts'
 import { allowsRemote, isOff } from '../../base/data/switches.ts'
+import { environmentOf } from '../../execution/calls/call.ts'
 import { settingsOfRecords } from '../../repeats/published-state.ts'
 import { LIKELY_COMPILER } from '../../status/node-fit.ts'
 import { automaticNodeVariables } from '../nodes/ensure-node.ts'
@@ -42,7 +43,10 @@ export async function savedCall(
   const parsed = parseHgbuild(args, cwd)
   if (parsed.kind !== 'run') return undefined
   const { command, variables } = parsed
-  const env: Record<string, string | undefined> = { ...Object.fromEntries(given.map(nameAndValue)), ...variables }
+  const env: Record<string, string | undefined> = {
+    ...Object.fromEntries(environmentOf({ hello: { env: given } })),
+    ...variables,
+  }
   // A node must hear of `--no-remote` even if nothing is compiled, and must not inherit fakeroot's library.
   if (!allowsRemote(Object.entries(env)) || cachesCommands(env) || isOff(env['HG_FALLBACK']) || env['LD_PRELOAD'])
     return undefined
@@ -68,9 +72,4 @@ export async function savedCall(
     ...(!needsNode && { settings: settingsOfRecords(settings) }),
     cmakeCaches: cmakeCaches(command, cwd),
   }
-}
-
-function nameAndValue(variable: string): readonly [string, string] {
-  const at = variable.indexOf('=')
-  return [variable.slice(0, at), variable.slice(at + 1)]
 }

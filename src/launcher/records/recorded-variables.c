@@ -29,8 +29,6 @@ static void add_values(struct sha256 *hash, struct fields names) {
   }
 }
 
-static int by_text(const void *a, const void *b) { return strcmp(*(char *const *)a, *(char *const *)b); }
-
 /* Adds the sorted environment, without the values of those in the sorted list `unread`. */
 static void add_environment(struct sha256 *hash, struct fields unread) {
   size_t count = 0;

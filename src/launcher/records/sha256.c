@@ -99,6 +99,8 @@ void add_to_sha256(struct sha256 *hash, const void *bytes, size_t count) {
   }
 }
 
+void add_text(struct sha256 *hash, const char *text) { add_to_sha256(hash, text, strlen(text) + 1); }
+
 void end_sha256(struct sha256 *hash, unsigned char digest[DIGEST_BYTES]) {
   unsigned char padding[64 + 8] = {0x80};
   size_t count = 64 - (hash->length + 8) % 64;

@@ -14,6 +14,8 @@ struct sha256 {
 
 struct sha256 begin_sha256(void);
 void add_to_sha256(struct sha256 *hash, const void *bytes, size_t count);
+/* Adds a text with its final NUL. */
+void add_text(struct sha256 *hash, const char *text);
 void end_sha256(struct sha256 *hash, unsigned char digest[DIGEST_BYTES]);
 void end_sha256_in_hex(struct sha256 *hash, char hex[DIGEST_HEX_BYTES]);
 

@@ -27,8 +27,6 @@ bool is_same_inode(const struct stat *one, const struct stat *other) {
   return one->st_dev == other->st_dev && one->st_ino == other->st_ino;
 }
 
-void add_text(struct sha256 *hash, const char *text) { add_to_sha256(hash, text, strlen(text) + 1); }
-
 bool is_within(const char *path, const char *directory) {
   size_t length = strlen(directory);
   return strncmp(path, directory, length) == 0 && (path[length] == '\0' || path[length] == '/');
@@ -63,8 +61,6 @@ static const char *counted_value(const char *name, const char *value) {
   bool is_ignored = strcmp(name, "_") == 0 || matches_any(name, OF_SESSION) || matches_any(name, OF_SHELL);
   return is_ignored || (is_within(value, command.wrappers) && strchr(value, ' ') == NULL) ? NULL : value;
 }
-
-int by_text(const void *one, const void *other) { return strcmp(*(char *const *)one, *(char *const *)other); }
 
 static void add_environment(struct sha256 *hash) {
   size_t count = 0;

@@ -39,12 +39,6 @@ extern struct command {
 struct key in_hex(const unsigned char *digest);
 struct key end_key(struct sha256 *hash);
 
-/* Adds a text with its final NUL. */
-void add_text(struct sha256 *hash, const char *text);
-
-/* Compares two pointers to texts, for `qsort`. */
-int by_text(const void *one, const void *other);
-
 bool is_same_inode(const struct stat *one, const struct stat *other);
 
 /* Whether `path` is `directory` or lies below it. */
