@@ -85,13 +85,11 @@ export class Folders {
     return folder.names?.lacks(name) === true
   }
 
-  /** Like `lacks`, for all names that pass a test. Only a listing can tell, so it is made at once. */
-  lacksAny(folder: Folder, test: (name: string) => boolean, pass: number): boolean {
-    const { state } = this.refresh(folder, pass)
-    if (state === 'absent') return true
-    if (state === 'blocked' || (folder.names === undefined && !this.#list(folder, state, LIST_AFTER_LOOKUPS)))
-      return false
-    return folder.names?.lacksAny(test) === true
+  /** Like `refresh`, but lists the directory at once if that is possible. */
+  listed(folder: Folder, pass: number): Folder {
+    const { state, names } = this.refresh(folder, pass)
+    if (typeof state === 'object' && names === undefined) this.#list(folder, state, LIST_AFTER_LOOKUPS)
+    return folder
   }
 
   #list(folder: Folder, stat: FileStat, lookups = 1): boolean {

@@ -157,7 +157,13 @@ export class PathTable extends Reads {
 
   /** Whether no name in a directory passes a test in `pass`. False if that is not known. This is not noted. */
   lacksAny(path: string, test: (name: string) => boolean, pass: number): boolean {
-    return this.#folders.lacksAny(this.#folders.folder(path), test, pass)
+    const { state, names } = this.listed(path, pass)
+    return state === 'absent' || names?.lacksAny(test) === true
+  }
+
+  /** A directory in `pass`, with its listing if that can be relied on. This is not noted. */
+  listed(path: string, pass: number): Readonly<Folder> {
+    return this.#folders.listed(this.#folders.folder(path), pass)
   }
 
   /** Revalidates a directory for `pass` with at most one `stat`. */

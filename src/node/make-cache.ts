@@ -105,7 +105,8 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   stops.add(() => provenance.stop())
   const members = () => cacheMembers(self, settings.cacheSize, { alive: provenance.trustedPeers })
   const claims = new Claims({ clock })
-  const outbound = outboundStore(cache, (key): boolean => outside.resultFolders.isMarked(key))
+  const isMarked = (key: string, unmarked?: Set<string>): boolean => outside.resultFolders.isMarked(key, unmarked)
+  const outbound = outboundStore(cache, isMarked)
   const producer = { id: self, name: settings.name }
   const signer = { clock, producer, signatures, rules }
   const encodePack: StorageParts['encodePack'] = (pack) => encodePackEntry(signer, meshKey, pack)
@@ -115,7 +116,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const meshPacks =
     meshKey && new MeshPacks({ ...signer, clock, log, mesh, sessions, meshKey, members, records: cache.records, own })
   const exchanged = { clock, log, mesh, sessions, meshKey, members, signatures, rules }
-  const batches = meshKey && new ResultBatches({ ...exchanged, store: cache, outbound: outbound.results })
+  const batches = meshKey && new ResultBatches({ ...exchanged, store: cache, isMarked })
   const forPeers = meshKey === undefined ? withoutCommandEntries(outbound) : outbound
   const parts = { clock, log, self, members, localStore: forPeers, claims, signatures, rules }
   const memory = new ResultMemory(
@@ -162,7 +163,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const recentManifests = new RecentManifests({ clock, log, file: fileNamed(RECENT_MANIFESTS_FILE) })
   stops.add(() => recentManifests.flush())
   const forWorker: Pick<CompileCache, 'look' | 'storeLocally'> = {
-    look: async (key, ...rest) => (outside.resultFolders.isMarked(key) ? undefined : compiles.look(key, ...rest)),
+    look: async (key, ...rest) => (isMarked(key) ? undefined : compiles.look(key, ...rest)),
     storeLocally: (...args) => compiles.storeLocally(...args),
   }
   return {

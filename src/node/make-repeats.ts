@@ -63,7 +63,7 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts, shared: Sha
   const packs = new Packs({ clock, records })
   const isMarkedFolder = (folder: string) => parts.privacy.marksFolders([folder])
   const shipped = new ShippedPacks({ packs, records, rules, isMarkedFolder })
-  const isMarked = (key: string) => shared.resultFolders.isMarked(key)
+  const isMarked = (key: string, unmarked: Set<string>) => shared.resultFolders.isMarked(key, unmarked)
   const { meshPacks, quiet } = shared
   const exchange = new PackExchange({ clock, quiet, shipped, records, rules, isMarked, meshPacks })
   const flush = async () => {

@@ -7,7 +7,6 @@ import { CACHE_REPLICAS } from '../../base/limits/cache-limits.ts'
 import type { Logger } from '../../base/log.ts'
 import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import type { SessionPool } from '../../protocols/session-pool.ts'
-import type { ActionResults } from '../action-result.ts'
 import type { ActionKey } from '../digest.ts'
 import { type BatchStore, packBatch, storeBatch } from '../entry-batches.ts'
 import { decodePortableEntry, type EntryChecks, encodePackedEntry, type PortableEntry } from '../portable-entry.ts'
@@ -30,8 +29,8 @@ export interface ResultBatchesComponents extends EntryChecks {
   /** All trusted members of the mesh, including this node. */
   readonly members: () => readonly Member<PeerId>[]
   readonly store: BatchStore
-  /** The results that peers may get. */
-  readonly outbound: Pick<ActionResults, 'find'>
+  /** Whether a result must stay on this machine. `unmarked` collects the directories that have been searched for markers. */
+  readonly isMarked: (key: ActionKey, unmarked: Set<string>) => boolean
 }
 
 /** Fetches many results at once in a mesh with a key, which costs the main thread a third of single lookups. */
@@ -96,11 +95,13 @@ export class ResultBatches {
   }
 
   async #entriesOf(keys: readonly ActionKey[]): Promise<readonly Uint8Array[]> {
-    const { outbound, store, meshKey } = this.#components
+    const { isMarked, store, meshKey } = this.#components
+    const unmarked = new Set<string>()
     let bytesLeft = BATCH_MAX_BYTES
     const found = keys.flatMap((key) => {
-      const result = outbound.find(key)
+      const result = store.results.find(key)
       if (result === undefined || !mayReplicate(result) || totalBytes(result) > bytesLeft) return []
+      if (isMarked(key, unmarked)) return []
       bytesLeft -= totalBytes(result)
       return [[key, result] as const]
     })

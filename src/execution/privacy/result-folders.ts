@@ -62,8 +62,11 @@ export class ResultFolders {
     this.#file.add({ key, folders })
   }
 
-  /** Whether a result was made from a directory which is marked now. True also if that is not known. */
-  isMarked(key: string): boolean {
+  /**
+   * Whether a result was made from a directory which is marked now. True also if that is not known. The checks of results that
+   * leave together may share `unmarked`, so that each directory is searched once.
+   */
+  isMarked(key: string, unmarked = new Set<string>()): boolean {
     const { clock, files } = this.#components
     const written = this.#file.read((tables) => foldersOf(tables, rowsOf(tables, key)))
     if (written === undefined) return true
@@ -73,7 +76,10 @@ export class ResultFolders {
     if (folders.length === 0) return files.mayExist(this.#damagedCopy)
     if (this.#markers === undefined || clock.now() - this.#markers.since > LISTINGS_VALID_MS)
       this.#markers = { search: new MarkerSearch(files), since: clock.now() }
-    return this.#markers.search.findsIn(withAncestors(folders))
+    const unknown = withAncestors(folders, unmarked)
+    if (this.#markers.search.findsIn(unknown)) return true
+    for (const folder of unknown) unmarked.add(folder)
+    return false
   }
 
   /** Like `isMarked`, for all keys at once. Undefined if the record is unavailable. */

@@ -114,13 +114,14 @@ bool find_digest(int folder, const char *name, const struct stamp *stamp, uint32
   uint32_t place = crc32_of(0, (const unsigned char *)stamp, offsetof(struct stamp, size));
   off_t offset = (off_t)(place % BUCKETS * sizeof bucket);
   if (pread(table, bucket, sizeof bucket, offset) < 0) return false;
-  size_t way = (size_t)getpid() % WAYS;
+  size_t way = WAYS;
   for (size_t at = 0; at < WAYS; at++) {
     if (memcmp(&bucket[at].stamp, stamp, sizeof *stamp) == 0 && bucket[at].crc == crc_of(&bucket[at], period))
       return memcpy(digest, bucket[at].digest, DIGEST_BYTES);
     bool is_spent = bucket[at].crc == 0 || memcmp(&bucket[at].stamp, stamp, offsetof(struct stamp, size)) == 0;
     if (is_spent) way = at;
   }
+  if (way == WAYS) way = (size_t)getpid() % WAYS;
   struct entry entry = {.stamp = *stamp};
   if (!read_digest(folder, name, period, &entry)) return false;
   bool is_kept = entry.crc == 0 || pwrite(table, &entry, sizeof entry, offset + (off_t)(way * sizeof entry)) > 0;

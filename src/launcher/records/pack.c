@@ -125,9 +125,15 @@ static struct fields ask_for_result(const struct part_search *search, uint32_t i
   return (struct fields){bytes, bytes + count, false};
 }
 
+/* Appends a tab and a text to a terminated string. */
+static void add_column(struct bytes *line, const char *column) {
+  line->at[line->length - 1] = '\t';
+  put(line, column, strlen(column) + 1);
+}
+
 /* Turns a local section into the commands that write the outputs. Adds the checks that those need. */
 static bool describe_hit(struct part_search *search, struct fields local, struct bytes *checks, struct hit *hit) {
-  struct bytes commands = {0}, paths = {0};
+  struct bytes commands = {0}, paths = {0}, about = {0};
   hit->states = take_fields(&local);
   put_fields(checks, take_fields(&local));
   struct fields blobs = take_fields(&local), rules = search->set;
@@ -151,9 +157,11 @@ static bool describe_hit(struct part_search *search, struct fields local, struct
   }
   put(&paths, &(char *){NULL}, sizeof(char *));
   uint32_t cost_ms = take_u32(&local);
-  hit->about = text("%s\t%s", search->summary, take_text(&local));
+  put(&about, search->summary, strlen(search->summary) + 1);
+  add_column(&about, take_text(&local));
   for (struct fields positions = search->positions; positions.at < positions.end && !positions.bad;)
-    hit->about = text("%s\t%s", hit->about, argument_at(search, take_u32(&positions)));
+    add_column(&about, argument_at(search, take_u32(&positions)));
+  hit->about = (const char *)about.at;
   if (!well_formed(&local) || !well_formed(&blobs) || !well_formed(&rules) || commands.length == 0) return false;
   hit->commands = fields_of(commands);
   search->last = (struct last_run){true, true, cost_ms, (char **)(void *)paths.at};

@@ -1,6 +1,7 @@
 import type { TreeFile } from '../../action/input-tree.ts'
 import { getOrInsert, memoize } from '../../base/collections/memoize.ts'
 import { SHA256_BYTES, type Sha256Hex } from '../../base/data/digest.ts'
+import type { FileStat } from '../../base/files/sync-files.ts'
 import { PATH_CHECKS, PATH_TYPES } from '../../base/launcher/record-constants.ts'
 import type { NotedFile, NotedPaths } from '../../inputs/dependencies.ts'
 import { isOfKernel } from '../../observer/observer-log.ts'
@@ -36,8 +37,8 @@ export type Check = { readonly name: string } & (
       readonly bytes: number
       readonly seconds: number
     })
-  /** Something that is not there, or a directory in the place of a header. */
-  | { readonly kind: 'lookup' }
+  /** Something that is not there, or a directory in the place of a header. A directory's stamp can prove an unlisted name. */
+  | { readonly kind: 'lookup'; readonly isUnlisted: boolean }
 )
 
 const NAMES_MAX = 16_384
@@ -48,6 +49,10 @@ const PATH_MAX_BYTES = 4_096
 const NO_DEVICE = -1
 
 const absentCheck = memoize((name: string) => encoded((writer) => writer.u8(PATH_CHECKS.absent).text(name)), NAMES_MAX)
+
+export function folderCheck(path: string, stat: FileStat): string {
+  return encoded((writer) => writeFolder(writer, path, stat, []))
+}
 
 /** The checks for all that a plan has looked up in the path table. Undefined if one of them would rest on a stamp alone. */
 export function checksOf(writer: RecordWriter, paths: NotedPaths): readonly string[] | undefined {
@@ -65,7 +70,7 @@ export function checksOf(writer: RecordWriter, paths: NotedPaths): readonly stri
     const isThere = typeof state === 'object'
     if (others.some(({ stat, content, name }) => stat !== undefined && (!content || !isThere || name === '')))
       return undefined
-    if (isThere) add(() => writeFolder(writer, path, state, []))
+    if (isThere) checks.push(folderCheck(path, state))
     else if (state === 'absent') add(() => writer.u8(PATH_CHECKS.noFolder).text(path))
     if (isThere) for (const name of unlisted) checks.push(absentCheck(name))
     for (const file of known) checks.push(file.recorded)
@@ -89,7 +94,7 @@ function parse(check: string): Check | undefined {
   if (nameEnd < 2 || nameEnd > PATH_MAX_BYTES || name.includes('\ufffd')) return undefined
   const isPath = name.startsWith('/') && !isOfKernel(name)
   const isName = !name.includes('/')
-  const lookup = { kind: 'lookup', name } as const
+  const lookup = { kind: 'lookup', name, isUnlisted: bytes[0] === PATH_CHECKS.absent } as const
   if (bytes[0] === PATH_CHECKS.absent) return isName && rest.length === 0 ? lookup : undefined
   if (bytes[0] === PATH_CHECKS.noFolder) return isPath && rest.length === 0 ? lookup : undefined
   if (bytes[0] === PATH_CHECKS.type) {

@@ -10,6 +10,7 @@ import { RepeatedBatch } from '../../execution/privacy/privacy.ts'
 import { unnoted } from '../../inputs/dependencies.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { LocalAnswerComponents } from '../local-answer.ts'
+import { folderStamper } from './folder-stamps.ts'
 import type { OptionSet } from './option-set.ts'
 import type { Pack } from './pack.ts'
 import type { PackExchange } from './pack-exchange.ts'
@@ -128,15 +129,19 @@ export class ImportedParts {
   }
 
   #begin(set: OptionSet, call: Call, pack: Pack): void {
-    const { packs, privacy } = this.#components
+    const { packs, privacy, table } = this.#components
     const imported = pack.parts().filter(({ state }) => state !== 'ready')
     const survey = surveyOf(pack, imported, this.#rootsOf(set))
     const inputs = { folders: survey.folders, files: [], headers: () => [] }
     const sharing = privacy.noteRepeated({ ...call, times: {} }, inputs, [], new RepeatedBatch())
     // If some of these directories are private here, the node has to decide for each call.
     const isPrivate = typeof sharing === 'string'
-    for (const part of imported)
-      pack.update(part, { state: isPrivate || survey.refused.has(part) ? 'unchecked' : 'pending', local: part.local })
+    const withStamps = folderStamper(table, pack)
+    for (const part of imported) {
+      const { local, checks, state } = part
+      if (isPrivate || survey.refused.has(part)) pack.update(part, { state: 'unchecked', local })
+      else pack.update(part, { state: 'pending', local, checks: state === 'unchecked' ? withStamps(part) : checks })
+    }
     pack.remove(({ state }) => state === 'unchecked')
     packs.save(pack, 'now')
     if (isPrivate) return

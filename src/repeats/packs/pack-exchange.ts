@@ -19,8 +19,8 @@ export interface PackExchangeComponents {
   readonly shipped: Pick<ShippedPacks, 'take' | 'ship'>
   readonly records: Pick<CallRecords, 'peekResult'>
   readonly rules: Pick<ResultRules, 'allows'>
-  /** Whether a result's project is marked local-only by now, or that is unknown. */
-  readonly isMarked: (key: ActionKey) => boolean
+  /** Whether a result's project is marked local-only by now, or that is unknown. `unmarked` saves repeated searches. */
+  readonly isMarked: (key: ActionKey, unmarked: Set<string>) => boolean
   /** Undefined in an open mesh. */
   readonly meshPacks: Pick<MeshPacks, 'fetch' | 'share'> | undefined
 }
@@ -64,9 +64,10 @@ export class PackExchange {
   /** Peers get only what this node has planned itself, so that it is never blamed for the list of another. */
   forPeer(name: Sha256Hex): Uint8Array | undefined {
     const { records, rules, shipped, isMarked } = this.#components
+    const unmarked = new Set<string>()
     return shipped.ship(name, ({ key, signer }) => {
       const result = signer === undefined ? records.peekResult(key) : undefined
-      return result?.signature !== undefined && rules.allows(key, result) && !isMarked(key)
+      return result?.signature !== undefined && rules.allows(key, result) && !isMarked(key, unmarked)
     })
   }
 
@@ -91,7 +92,8 @@ export class PackExchange {
         storage.uploadPack(name, (earlier) => {
           const kept = new Set(earlier === undefined ? [] : shipped.take(name, earlier))
           if ([...own].every((key) => kept.has(key))) return undefined
-          return shipped.ship(name, ({ key }) => (own.has(key) || kept.has(key)) && !isMarked(key))
+          const unmarked = new Set<string>()
+          return shipped.ship(name, ({ key }) => (own.has(key) || kept.has(key)) && !isMarked(key, unmarked))
         })
       }
     }

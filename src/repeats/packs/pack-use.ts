@@ -38,9 +38,11 @@ export interface PackUseInit {
 
 /** A build may want only one of a directory's sources, so at first only this many results are fetched ahead. */
 const FIRST_CREDIT = 24
-const BATCHES_MAX = 2
-/** Lookups of single results, as in a storage. */
-const SINGLES_MAX = 16
+/** With several small batches, the peer compresses one while this machine decompresses another and launchers use a third. */
+const BATCHES_MAX = 4
+const BATCH_BYTES = 3 * 1024 * 1024
+/** For each batch, the lookups of single results at a time, as in a storage. */
+const SINGLES_MAX = 8
 
 /** One build's use of a pack's imported parts. It fetches their results, and makes them ready. */
 export class PackUse {
@@ -85,7 +87,7 @@ export class PackUse {
       const at = this.#wanted.indexOf(part.name)
       if (at >= 0) this.#wanted = [...this.#wanted.slice(at + 1), ...this.#wanted.slice(0, at)]
       this.#credit = Math.max(this.#credit, 3 * this.#asked)
-      this.#fetch([part, ...this.#nextParts(BATCH_KEYS_MAX - 1)])
+      this.#fetch(this.#nextBatch([part]))
     }
     this.#credit = Math.max(this.#credit, this.#asked + FIRST_CREDIT)
     this.#prefetch()
@@ -94,18 +96,19 @@ export class PackUse {
 
   #prefetch(): void {
     while (this.#batches < BATCHES_MAX && !this.#components.stopping.aborted) {
-      const parts = this.#nextParts(BATCH_KEYS_MAX)
+      const parts = this.#nextBatch([])
       if (parts.length === 0) return
       this.#fetch(parts)
     }
   }
 
-  /** Takes the next wanted parts that are for the sources as they are here. */
-  #nextParts(countMax: number): readonly Part[] {
+  /** Fills a batch with the next wanted parts that are for the sources as they are here. */
+  #nextBatch(first: readonly Part[]): readonly Part[] {
     const { packs, table } = this.#components
     const pack = packs.find(this.#name)
-    const parts: Part[] = []
-    while (parts.length < Math.min(countMax, this.#credit - this.#asked) && this.#wanted.length > 0) {
+    const parts = [...first]
+    const countMax = Math.min(BATCH_KEYS_MAX, this.#credit - this.#asked)
+    while (parts.length < countMax && outputBytes(parts) < BATCH_BYTES && this.#wanted.length > 0) {
       const versions = pack?.versionsOf(this.#wanted.shift() ?? '') ?? []
       const part = versions.find(({ details: { source } }) => {
         const entry = unnoted(() => table.file(inside(this.#place.sourceFolder, source.name)))
@@ -141,7 +144,7 @@ export class PackUse {
       const fetchInTurn = async () => {
         for (let part = rest.shift(); part !== undefined; part = rest.shift()) end([await this.#fetchSingle(part)])
       }
-      await Promise.all(Array.from({ length: SINGLES_MAX / BATCHES_MAX }, fetchInTurn))
+      await Promise.all(Array.from({ length: SINGLES_MAX }, fetchInTurn))
       this.#batches -= 1
       this.#prefetch()
     }
@@ -169,4 +172,8 @@ export class PackUse {
     if (pack !== undefined && admitted.length > 0) packs.save(pack, admitted.length > 1 ? 'now' : 'soon')
     return parts.filter(({ details }) => !records.hasResult(details.key))
   }
+}
+
+function outputBytes(parts: readonly Part[]): number {
+  return parts.reduce((sum, { details }) => details.outputs.reduce((own, { bytes }) => own + bytes, sum), 0)
 }

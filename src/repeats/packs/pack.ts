@@ -149,6 +149,12 @@ export class Pack {
     return this.#parsed[position]
   }
 
+  /** Adds a check to the table if it is new. Undefined if there is no room. The position is valid until a part is added. */
+  positionOf(check: string): number | undefined {
+    const hasRoom = this.#checks.length < CHECKS_MAX && this.#hasRoomFor(check.length)
+    return this.#positions.get(check) ?? (hasRoom ? this.#append(check) : undefined)
+  }
+
   /**
    * Adds a part as the latest version of its call. It takes the place of a version with the same ID. Undefined if the pack is
    * full. All earlier `Part` objects may become outdated.
@@ -180,7 +186,7 @@ export class Pack {
   }
 
   /** Changes the part with this one's name and ID, if there still is one. False if the pack would become too large. */
-  update(part: Part, change: Pick<Part, 'state' | 'local'>): boolean {
+  update(part: Part, change: Pick<Part, 'state' | 'local'> & Partial<Pick<Part, 'checks'>>): boolean {
     if (!this.#hasRoomFor(change.local.length - part.local.length)) return false
     const changed = (each: Part) => (idOf(each) === idOf(part) ? { ...each, ...change } : each)
     this.#set(part.name, this.versionsOf(part.name).map(changed))

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { setTimeout } from 'node:timers/promises'
+import { TIMESTAMP_GRANULE_MS } from '../../../src/base/files/settled.ts'
 import { flushNodes } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { Machine, SharedProject } from './machines.ts'
@@ -53,6 +55,7 @@ test('a pack never gives another result than the plain compiler', {
       await create(each, each.change)
       return stdout
     })
+    await setTimeout(TIMESTAMP_GRANULE_MS) // Only directories that have settled get stamps.
     const begun = await inParallel((each) => second.shell(compile(each, 'hgbuild', each.compiles.slice(0, 1))))
     await flushNodes(second)
     for (const [at, each] of drawn.entries()) {

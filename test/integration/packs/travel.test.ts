@@ -2,6 +2,10 @@ import assert from 'node:assert/strict'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { setTimeout } from 'node:timers/promises'
+import { TIMESTAMP_GRANULE_MS } from '../../../src/base/files/settled.ts'
+import { RECORDS_FOLDER } from '../../../src/base/launcher/record-constants.ts'
+import { Pack } from '../../../src/repeats/packs/pack.ts'
 import { nodesReady } from '../../lab/nodes.ts'
 import { macCodePath } from '../../lab/simulated-mac.ts'
 import { programsMissing } from '../../lab/support.ts'
@@ -38,6 +42,29 @@ test('first hits from an archive bypass the node, also in the job after the next
     await job.hg('cache', 'export', '--used', project.archive)
   }
   assert.equal((await packsIn(project.archive)).length, 1)
+})
+
+test('a header that appears after a pack was opened is noticed, although its directory got a stamp', {
+  skip,
+}, async (t) => {
+  const project = new SharedProject(t)
+  const first = await new Machine(t, project).start()
+  await first.build()
+  await first.hg('cache', 'export', project.archive)
+  const [[name] = []] = await packsIn(project.archive)
+  assert.ok(name)
+  await setTimeout(TIMESTAMP_GRANULE_MS)
+  const job = new Machine(t, project)
+  await job.hg('cache', 'import', project.archive)
+  await assertFromParts(await job.start())
+
+  const pack = Pack.decode(name, readFileSync(join(job.home, RECORDS_FOLDER, name.slice(0, 2), name.slice(2))))
+  const imported = pack?.parts().findLast(({ details }) => details.signer !== undefined)
+  const checks = Array.from(imported?.checks ?? [], (position) => pack?.checkAt(position))
+  const sources = checks.find((check) => check?.name === join(project.path, 'src'))
+  assert.ok(sources?.kind === 'folder' && !sources.isPortable, JSON.stringify(sources))
+  project.write('src/common.h', '#define BASE 2\n')
+  assert.doesNotMatch((await job.build()).summary, /cached/)
 })
 
 test('an export of the used results leaves out those whose parts were only admitted', { skip }, async (t) => {

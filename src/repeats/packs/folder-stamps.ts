@@ -1,0 +1,58 @@
+import type { Listing } from '../../inputs/entries.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
+import { folderCheck } from './checks.ts'
+import type { Pack, Part } from './pack.ts'
+
+// More than half of a part's checks are for names that a directory lacks. A shipped part has no stamp of that directory, so
+// each launcher would look them all up. The node compares them with one listing instead, and adds the stamp of that listing.
+
+interface ListedFolder {
+  /** The position of its check with this machine's stamp. */
+  readonly stamped: number
+  readonly identity: string | undefined
+  readonly names: Listing
+  /** By the position of a name's check. */
+  readonly lacks: (boolean | undefined)[]
+}
+
+/** Returns a function that gives a shipped part's checks, with a stamp for each directory that lacks all its absent names. */
+export function folderStamper(table: PathTable, pack: Pack): (part: Part) => Uint16Array {
+  const pass = table.passes.begin()
+  const folders = new Map<number, ListedFolder | undefined>()
+  const listed = (position: number) => {
+    if (!folders.has(position)) folders.set(position, list(table, pack, position, pass))
+    return folders.get(position)
+  }
+  return ({ checks }) => {
+    const stamped = checks.slice()
+    // The signer's directories were all different. If two are the same here, the launcher has to notice that.
+    const identities = new Set<string | undefined>()
+    let folderAt = -1
+    let folder: ListedFolder | undefined
+    for (let at = 0; at < checks.length; at += 1) {
+      const position = checks[at] ?? 0
+      const check = pack.checkAt(position)
+      if (check?.kind === 'folder') [folderAt, folder] = [at, undefined]
+      if (check?.kind !== 'lookup' || !check.isUnlisted || folderAt < 0) continue
+      const shipped = checks[folderAt] ?? 0
+      const isFirstName = folder === undefined
+      folder ??= listed(shipped)
+      const isAlias = isFirstName && identities.has(folder?.identity)
+      identities.add(folder?.identity)
+      if (folder !== undefined) folder.lacks[position] ??= folder.names.lacks(check.name)
+      const holds = folder?.lacks[position] === true && !isAlias
+      stamped[folderAt] = holds && folder !== undefined ? folder.stamped : shipped
+      if (!holds) folderAt = -1
+    }
+    return stamped
+  }
+}
+
+function list(table: PathTable, pack: Pack, position: number, pass: number): ListedFolder | undefined {
+  const check = pack.checkAt(position)
+  if (check?.kind !== 'folder' || !check.isPortable || check.inode !== '') return undefined
+  const { state, names, identity } = table.listed(check.name, pass)
+  if (typeof state !== 'object' || names === undefined || (state.link ?? '') !== check.link) return undefined
+  const stamped = pack.positionOf(folderCheck(check.name, state))
+  return stamped === undefined ? undefined : { stamped, identity, names, lacks: [] }
+}
