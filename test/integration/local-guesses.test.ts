@@ -11,6 +11,7 @@ import { momentOf } from '../../src/cache/cacheable.ts'
 import type { Job } from '../../src/contract/action.ts'
 import { callOf } from '../../src/execution/calls/call.ts'
 import { compileInPlace } from '../../src/execution/executors/compile-in-place.ts'
+import { GUESSED_LOCALLY } from '../../src/execution/executors/fallback-executor.ts'
 import { createRunInNode } from '../../src/execution/executors/run-in-node.ts'
 import { systemMarkerFiles } from '../../src/execution/privacy/marker.ts'
 import { type CheckComponents, checkSample } from '../../src/execution/verification/check-sample.ts'
@@ -123,7 +124,7 @@ async function play({ source = SOURCE, options = [], beforeCompiler, afterCompil
   const planCall = async () => (await planGuess(components, hello, undefined)) ?? assert.fail('it has no action')
   assert.ok(canGuessLocally(await planCall()))
   const guess = new Guess(components, hello)
-  await guess.runLocally((await guess.planned) ?? assert.fail('it has no action'))
+  await guess.runLocally((await guess.planned) ?? assert.fail('it has no action'), GUESSED_LOCALLY)
   assert.deepEqual(readdirSync(cwd).sort(), ['generated', 'include', 'main.cpp'], 'it writes nothing to the project')
   edit(beforeCall)
   const taken = (await guess.isFor(await planCall())) ? await guess.localRun : undefined

@@ -111,7 +111,9 @@ export class BuildSpeculation {
     const isReady = stored !== undefined || guess?.hasEnded === true
     const done = isReady ? this.#pace.collects() : this.#pace.waits(this.#calledAt)
     const begun = this.#calledAt
+    const forget = this.#runner.spareCores.noteCall(call.times)
     const end = (outcome: Outcome | undefined) => {
+      forget()
       this.#ended(outcome, begun)
       done(this.#calledAt)
     }
@@ -156,6 +158,7 @@ export class BuildSpeculation {
       ...this.#backlog,
       arePredicted: this.#candidates.predicted.size > 0,
       runsLocally,
+      jobs: () => (this.#runner.spareCores.guesses.size > 0 ? this.#counts.mostRunning : undefined),
     })
   }
 
@@ -229,7 +232,7 @@ export class BuildSpeculation {
   /** Does the next useful thing. Resolves to false if there is none. */
   async #step(): Promise<boolean> {
     const pending = this.#candidates.open.size + this.#runner.waiting.size + this.#unlearned.length
-    if (pending === 0 && !this.#mustPredict && !this.#candidates.hasMore) {
+    if (pending === 0 && !this.#mustPredict && !this.#candidates.hasMore && this.#runner.stuck === undefined) {
       this.#backlog.ms = 0
       return this.#runner.checkOne()
     }
@@ -242,7 +245,7 @@ export class BuildSpeculation {
       this.finding ??= 'not-listed'
       if (await this.#updateForecast()) return true
       if (usesAllCores && (await this.#guessOnIdleCore(demand))) return true
-      if (hasPeers && (await this.#guessOne(demand, calls))) return true
+      if (hasPeers && ((await this.#guessOne(demand, calls)) || this.#runner.recallOne(demand))) return true
     }
     if (this.#runner.waiting.size === 0) this.#backlog.ms = 0
     return this.#runner.checkOne()
@@ -290,7 +293,8 @@ export class BuildSpeculation {
       return isAllowed && exists(targetFolder) && demand.accepts(asGuess(call, costMs))
     }
     const mayRunHere = (each: Candidate) => exists(dirname(each.id)) && this.#runner.mayRunLocally(each)
-    const leftMs = workMs / (throughput + localJobs)
+    // In CPU time, which passes more slowly on peers that are slower or run several jobs on one core.
+    const leftMs = (Math.min(1, speed) * workMs) / (throughput + localJobs)
     const critical = criticalGuess(all, leftMs, (each) => accepts(each) || mayRunHere(each))
     // Calls that are not planned yet will fill the queue too, and may be the very ones that would be guessed.
     const unplanned = this.#arrivals?.waiting ?? 0
@@ -310,7 +314,7 @@ export class BuildSpeculation {
         queuedMs,
         passingMs: (count) => Math.min(count * this.#candidates.callsPerCompile, this.guesses.size) * collectMs,
         jobs: localJobs + Math.min(Math.max(0, sentCalls), slots),
-        hasIdleSlot: free > this.#runner.waiting.size,
+        hasIdleSlot: free + (all[0] ? this.#runner.spareCoresFor(all[0], peers) : 0) > this.#runner.waiting.size,
         speed,
         accepts,
       })
@@ -324,6 +328,7 @@ export class BuildSpeculation {
       isCritical: critical !== undefined,
       backlogMs: () => this.#backlog.ms,
       batch: this.#batch,
+      peers,
     })
     return true
   }

@@ -1,16 +1,19 @@
 import type { RunningTasks } from '../../base/async/running-tasks.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
 import type { LoadInterest } from '../../scheduler/peers/load-interest.ts'
+import type { Demand } from '../../scheduler/placing/demand.ts'
 import type { Batch } from './batch.ts'
 import type { BuildCounts } from './build-counts.ts'
 import { type Candidate, helloOf } from './candidate.ts'
 import type { Candidates } from './candidates.ts'
 import { type GuessedJob, planGuess } from './early-compile.ts'
-import { Guess, type GuessEnd } from './guess.ts'
+import { Guess, type GuessEnd, needsPreprocessing } from './guess.ts'
 import type { Guesses } from './guesses.ts'
 import { IdleCores, type IdleCoresComponents } from './idle-cores.ts'
-import { canGuessLocally, deservesLocalCore, LOCAL_GUESS_MIN_MS } from './local-guess.ts'
+import { canGuessLocally, canUseIdleCore, deservesLocalCore, LOCAL_GUESS_MIN_MS } from './local-guess.ts'
 import { UNCERTAINTY } from './next-guess.ts'
 import type { Outdated } from './outdated.ts'
+import { SpareCores } from './spare-cores.ts'
 
 export type GuessRunnerComponents = IdleCoresComponents & {
   readonly loadInterest: Pick<LoadInterest, 'during'>
@@ -34,7 +37,12 @@ interface QueueTerms {
   readonly isCritical: boolean
   readonly backlogMs: () => number
   readonly batch: Batch | undefined
+  /** Those that may get it. */
+  readonly peers: readonly PeerId[]
 }
+
+/** A guess joins a peer's queue only if it should start sooner than this. */
+const STUCK_MS = 1_500
 
 /** Turns the chosen candidates of one build into guesses, and follows those to their end. */
 export class GuessRunner {
@@ -42,15 +50,19 @@ export class GuessRunner {
   readonly #build: GuessRunnerInit
   readonly #began: number
   readonly idleCores: IdleCores
+  readonly spareCores: SpareCores
   /** The queued guesses that have not started yet, and those that may run locally. */
   readonly waiting = new Map<Guess, Candidate>()
   readonly local = new Set<Guess>()
+  /** The guesses that have gone to peers, until they end. */
+  readonly #sent = new Map<Guess, Candidate>()
 
   constructor(components: GuessRunnerComponents, build: GuessRunnerInit) {
     this.#components = components
     this.#build = build
     this.#began = components.clock.now()
     this.idleCores = new IdleCores(components)
+    this.spareCores = new SpareCores(components.cores)
   }
 
   /** The queue gives a serial build no local guess, because its user may want one compiler at a time here. */
@@ -60,8 +72,15 @@ export class GuessRunner {
     return own > 1 && this.local.size < own && deservesLocalCore(candidate, clock.now() - this.#began)
   }
 
+  /** How many guesses like this one could start on spare cores now. A machine that preprocesses for its peers has none. */
+  spareCoresFor({ basis, like: { job } }: Candidate, peers: readonly PeerId[]): number {
+    const spare = Math.min(this.spareCores.count(this.#build.counts.mostRunning), this.#components.freeCores())
+    if (spare <= 0 || basis !== 'goals' || !canUseIdleCore(this.#components, job)) return 0
+    return peers.some((peer) => needsPreprocessing(job, peer)) ? 0 : spare
+  }
+
   /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
-  queue(candidate: Candidate, { isCritical, backlogMs, batch }: QueueTerms): Promise<void> {
+  queue(candidate: Candidate, { isCritical, backlogMs, batch, peers }: QueueTerms): Promise<void> {
     return this.#start(candidate, (guess, job) => {
       const { id, basis, costMs } = candidate
       if (isCritical && this.mayRunLocally(candidate) && canGuessLocally(job)) this.local.add(guess)
@@ -69,13 +88,16 @@ export class GuessRunner {
       void guess.started.then(() => {
         this.waiting.delete(guess)
         if (guess.localRun === undefined) this.local.delete(guess)
+        else if (!this.local.has(guess) && !job.policy.sendsSteps) this.spareCores.guesses.add(guess)
+        if (guess.isRunning) this.#sent.set(guess, candidate)
         this.#build.wake()
       })
+      const spare = () => (canUseIdleCore(this.#components, job) ? this.spareCoresFor(candidate, peers) : 0)
       const terms = {
         isCritical,
         keepsSlot: isCritical && basis === 'goals',
         backlogMs: () => backlogMs() / (isCritical ? UNCERTAINTY : 1),
-        localRoom: () => (this.local.has(guess) ? Number.POSITIVE_INFINITY : 0),
+        localRoom: () => (this.local.has(guess) ? Number.POSITIVE_INFINITY : spare()),
         giveWay: () => this.#redo(id, guess),
       }
       const arrive = isCritical && costMs >= LOCAL_GUESS_MIN_MS ? undefined : batch?.add(costMs)
@@ -86,6 +108,23 @@ export class GuessRunner {
   /** Resolves as `queue` does. */
   runOnIdleCore(candidate: Candidate): Promise<void> {
     return this.#start(candidate, (guess, job) => this.idleCores.run(guess, job, this.#build.stopping))
+  }
+
+  /** A guess that waits at a peer behind compiles that take longer than expected, while none waits here. */
+  get stuck(): readonly [Guess, Candidate] | undefined {
+    const { asked } = this.#build.candidates
+    if (this.waiting.size > 0) return undefined
+    return [...this.#sent].find(([{ queuedMs }, { id }]) => queuedMs >= STUCK_MS && !asked.has(id))
+  }
+
+  /** Takes such a guess back if another machine could start it now. Returns whether it did. */
+  recallOne({ free, peers }: Pick<Demand, 'free' | 'peers'>): boolean {
+    const [guess, candidate] = this.stuck ?? []
+    if (guess === undefined || candidate === undefined || free + this.spareCoresFor(candidate, peers) === 0)
+      return false
+    this.#sent.delete(guess)
+    this.#redo(candidate.id, guess)
+    return true
   }
 
   /** Redoes a guess whose inputs have changed, as they do when the build generates a header. False if none is due. */
@@ -122,6 +161,8 @@ export class GuessRunner {
     const { guesses, counts, wake } = this.#build
     const { id } = candidate
     this.local.delete(guess)
+    this.spareCores.guesses.delete(guess)
+    this.#sent.delete(guess)
     if (end === 'cached') counts.wastedScans += 1
     if (end === 'ready' || end === 'cached') {
       counts.failures = 0

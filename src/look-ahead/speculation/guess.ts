@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { LOCAL_CAUSES } from '../../action/local-reason.ts'
 import { messageOf } from '../../base/errors.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
@@ -53,6 +54,7 @@ export interface StoredGuess {
 
 /** A guess trusts file checks of this age. The call that takes it over checks all files itself. */
 const SCAN_REUSE_MS = 500
+const ON_SPARE_CORE: JobPlace = { at: 'local', reason: 'peers-busy', cause: LOCAL_CAUSES.busy }
 const NOT_WANTED = new Error('no build waits for it')
 /** Makes the job that took a guess over start afresh, without blaming the peer. */
 const TRY_AGAIN: Outcome = { kind: 'declined', reason: 'peers-lost', next: 'peer' }
@@ -107,7 +109,12 @@ export class Guess {
   /** The time that a peer has spent on it. */
   get spentMs(): number {
     const now = this.#endedAt ?? this.#components.clock.now()
-    return this.#cpuMs ?? now - (this.#sentAt ?? now)
+    return this.#cpuMs ?? (this.queuedMs > 0 ? 0 : now - (this.#sentAt ?? now))
+  }
+
+  /** For how long it has been waiting in a peer's queue. Zero once it may have started. */
+  get queuedMs(): number {
+    return this.#sentAt !== undefined && this.#lease?.waits?.() ? this.#components.clock.now() - this.#sentAt : 0
   }
 
   /** The size of the outputs that it holds. */
@@ -128,7 +135,7 @@ export class Guess {
     arrive?: Arrive,
   ): Promise<GuessEnd> {
     const { log, executor } = this.#components
-    const needsPreprocessing = (peer: PeerId) => job.remote?.actionFor(job.action, peer)?.inputs?.kind !== 'tree'
+    const own = { ...terms, needsPreprocessing: (peer: PeerId) => needsPreprocessing(job, peer) }
     const remote: Job['remote'] = job.remote && {
       ...job.remote,
       prepare: async (peer) => {
@@ -139,7 +146,7 @@ export class Guess {
         const { remoteOnly: _, ...placed } = job.remote?.placement?.(given, tried) ?? given
         // It is preprocessed before it is placed, so that cost can no longer be saved.
         const compatible = placed.compatible && { ...placed.compatible, clientMs: 0 }
-        return { ...placed, ...terms, compatible, needsPreprocessing, kind: 'guess', asked: this.#asked.promise }
+        return { ...placed, ...own, compatible, kind: 'guess', asked: this.#asked.promise }
       },
     }
     this.#needsPeer = true
@@ -149,7 +156,7 @@ export class Guess {
     const cache = job.call.options.cache ? job.policy.cache : undefined
     try {
       if (job.policy.sendsSteps) {
-        const queued = { ...placementOf(this.#components, job), needsLocalSlot: false, ...terms, needsPreprocessing }
+        const queued = { ...placementOf(this.#components, job), needsLocalSlot: false, ...own }
         return await this.#runWithSteps(job, cache, { ...queued, kind: 'guess', asked: this.#asked.promise })
       }
       const outcome = await this.#compile.run(
@@ -164,7 +171,8 @@ export class Guess {
       if (outcome.kind === 'finished') await outcome.stored
       if (outcome.kind !== 'declined')
         return this.#judged === undefined ? 'cached' : (await this.#judged) === TRY_AGAIN ? 'lost' : 'ready'
-      if (outcome.next === 'local') return (await this.runLocally(job)) ? 'ready' : 'lost'
+      if (outcome.next === 'local')
+        return (await this.runLocally(job, terms.isCritical ? GUESSED_LOCALLY : ON_SPARE_CORE)) ? 'ready' : 'lost'
       return outcome.next === 'peer' ? 'lost' : 'failed'
     } catch (error) {
       log.debug('a guess came to nothing', { source: job.subject, why: messageOf(error) })
@@ -254,7 +262,7 @@ export class Guess {
   }
 
   /** Runs the planned job on this machine. Resolves to whether it has a result, and never rejects. */
-  async runLocally(job: GuessedJob, place: JobPlace = GUESSED_LOCALLY): Promise<boolean> {
+  async runLocally(job: GuessedJob, place: JobPlace): Promise<boolean> {
     const { clock, totals, compileInPlace } = this.#components
     const compile: typeof compileInPlace = (...args) => {
       totals.started += 1
@@ -331,11 +339,17 @@ export class Guess {
 
   /** Safe to repeat. */
   cancel(): void {
+    if (this.queuedMs > 0) this.#cpuMs ??= 0
     if (this.#sentAt !== undefined) this.#endedAt ??= this.#components.clock.now()
     this.#cancelled.abort(NOT_WANTED)
     this.#lease?.release()
     this.#attempt.resolve(undefined)
   }
+}
+
+/** Whether this machine has to preprocess a job for a peer. */
+export function needsPreprocessing({ remote, action }: Job, peer: PeerId): boolean {
+  return remote?.actionFor(action, peer)?.inputs?.kind !== 'tree'
 }
 
 function withdrawalOf({ cacheRules, privacy }: GuessComponents, job: GuessedJob): () => void {

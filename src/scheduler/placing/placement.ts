@@ -93,9 +93,11 @@ export function place(
   const { kind = 'call', toolchain, compatible, costMs, beforeMs } = job
   const usable = usablePeers(job, peers, local)
   if ('to' in usable) return usable
-  // A guess runs beside the jobs that the user has asked for, so it stays only if no peer is as good a place.
+  // A guess runs beside the jobs that the user has asked for, so it stays only if no peer with room is as good a place.
+  // A critical one also waits for a faster peer.
   const isAsGood = ({ id, speed }: PlacementPeer) => speed > 1 || (speed === 1 && !job.needsPreprocessing?.(id))
-  const hasCore = local.freeCores >= 1 && !(kind === 'guess' && usable.some(isAsGood))
+  const isOpen = (peer: PlacementPeer) => freeSlots(peer) > peer.lent || (job.isCritical && peer.speed > 1)
+  const hasCore = local.freeCores >= 1 && !(kind === 'guess' && usable.some((peer) => isAsGood(peer) && isOpen(peer)))
   const mayStay = hasCore && !job.prefersPeer
   // Slower machines only get what would have to wait locally. Their announced speed decides, as measured times are too noisy.
   const keepsUp = (peer: PlacementPeer) =>

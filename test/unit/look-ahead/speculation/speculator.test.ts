@@ -36,6 +36,8 @@ function project({
   command = ['make'],
   fate = 'compiled' as Fate,
   doomed = 'h',
+  /** A peer at which no guess ends. */
+  stalled = undefined as typeof PI | undefined,
   earlierBuilds = undefined as EarlierBuilds | undefined,
   announced = {},
   hasMeshKey = false,
@@ -48,9 +50,10 @@ function project({
   const guessed: string[] = []
   const cancelled: string[] = []
   const peak = { now: 0, most: 0 }
-  const compileOn: AgentComponents['compileOn'] = async (_peer, request, shipment, signal) => {
+  const compileOn: AgentComponents['compileOn'] = async (peer, request, shipment, signal) => {
     const [output = ''] = request.outputs
-    const own = doomed.includes(output.charAt(0)) && request.ahead && !guessed.includes(output) ? fate : 'compiled'
+    const isDoomed = doomed.includes(output.charAt(0)) && !guessed.includes(output)
+    const own = peer === stalled && request.ahead ? 'hangs' : isDoomed && request.ahead ? fate : 'compiled'
     if (request.ahead) guessed.push(output)
     peak.most = Math.max(peak.most, ++peak.now)
     await clock
@@ -446,6 +449,17 @@ suite('a guess', POSIX, () => {
     const { begin, compile, cancelled } = project({ fate: 'hangs' })
     await begin()
     assert.deepEqual([await compile('h'), cancelled], ['asked', ['h.o']])
+  })
+
+  test("that waits in a peer's queue is taken back when another peer has room", async () => {
+    const stems = [...'abcdefghijkl']
+    const contents = { Makefile: MAKEFILE.replace('h.o', 'h.o i.o j.o k.o l.o') }
+    const { compile, clock, cancelled, guessed, peak, speculator } = project({ stalled: PI, stems, contents })
+    await compile('a')
+    await clock.run(30_000)
+    assert.equal(cancelled.length, 1)
+    assert.equal(guessed.filter((output) => output === cancelled[0]).length, 2)
+    assert.deepEqual([peak.now, speculator.totals.unusedMs], [2, 0])
   })
 
   test('gives way to a compile of another build', async () => {

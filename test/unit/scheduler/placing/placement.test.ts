@@ -71,6 +71,15 @@ const STORIES: readonly Story[] = [
     FREE_HERE,
     stays('busy'),
   ],
+  ['a guess leaves a core idle while a peer has room', { ...JOB, kind: 'guess' }, [peer('a')], FREE_HERE, to('a')],
+  [
+    'a guess takes a core when the peers are full',
+    { ...JOB, kind: 'guess' },
+    [full('a', 800)],
+    FREE_HERE,
+    stays('busy'),
+  ],
+  ['a long guess waits for a faster peer', LONG_GUESS, [full('a', 40_000, { speed: 2 })], FREE_HERE, WAIT],
   ['a long guess stays if peers are slower', LONG_GUESS, [peer('a', { speed: 0.5 })], FREE_HERE, stays('slower')],
   [
     'or need it preprocessed',
