@@ -20,7 +20,8 @@ export function withFacts(sent: LauncherHello): { readonly hello: LauncherHello;
   const realCwd = take('HG_REAL_CWD=') ?? ''
   const [record = '', crc] = take(RECORD_ENTRY)?.split(' ') ?? []
   const commandTracer = take(COMMAND_ENTRY)
-  const [own = '', sign, setName = ''] = record.split(/([-+*])/)
+  // The cache's index keeps these names. A part of a string would keep the whole environment in memory.
+  const [own = '', sign, setName = ''] = structuredClone(record).split(/([-+*])/)
   const [name = '', ...codes] = own.split(':')
   const set = isSha256(setName) && { set: { name: setName, holds: sign === '+', isRetry: sign === '*' } }
   const failures = codes.flatMap((code) => FAILURE_BY_CODE.get(code) ?? [])

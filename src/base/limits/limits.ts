@@ -425,6 +425,8 @@ export const INCLUDE_COMPUTED_ROUNDS_MAX = 16
 export const SEARCH_ANSWERS_MAX = 4_000
 /** Whole input trees cached. One of LLVM takes about 20 KiB, and half of this is sure to be kept. */
 export const TREES_REMEMBERED_MAX_BYTES = 80 * MIB
+/** Likewise their number. The calls of earlier builds have records, and need no tree. */
+export const TREES_REMEMBERED_MAX = 4_096
 /** With this much memory, more than small boards have, a node trades some of it for faster builds. */
 export const LARGE_MEMORY_MIN_BYTES = 6 * 1024 * MIB
 /** Results held in memory until the node is idle: enough for the longest configure scripts or a source directory. */

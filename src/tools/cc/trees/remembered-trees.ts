@@ -1,5 +1,5 @@
 import { AgingMap } from '../../../base/collections/aging-map.ts'
-import { TREES_REMEMBERED_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { TREES_REMEMBERED_MAX, TREES_REMEMBERED_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { type ExaminedPaths, ungrouped } from './closure-tree.ts'
 
@@ -75,7 +75,8 @@ export function versionsOf(
 /** An estimate. Files and paths are shared between trees, so a tree is mostly lists of pointers. */
 function bytesOf({ examined: { files, unlisted, probed, folders } }: CacheEntry<unknown>): number {
   const grouped = unlisted.reduce((sum, { entries }) => sum + 128 + 8 * entries.length, 0)
-  return 4096 + grouped + 8 * (2 * files.length + probed.length + folders.length)
+  const bytes = 4096 + grouped + 8 * (2 * files.length + probed.length + folders.length)
+  return Math.max(bytes, TREES_REMEMBERED_MAX_BYTES / TREES_REMEMBERED_MAX)
 }
 
 /** A pass before all others, for which nothing is checked again. */
