@@ -169,7 +169,8 @@ export const COMMON_REASONS = {
     why: 'it may use the date, the time or the age of a file, which differ on other machines',
     brief: 'uses the date or time',
     counted: 'using the date or time',
-    remedy: 'Set SOURCE_DATE_EPOCH.',
+    remedy:
+      'Keep __DATE__, __TIME__ and __TIMESTAMP__ in one small file. With gcc, SOURCE_DATE_EPOCH fixes the first two.',
   },
   'preprocess-failed': {
     why: 'its inputs could not be listed, so the local compiler ran to report why',

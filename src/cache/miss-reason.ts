@@ -59,7 +59,7 @@ export function missReason(before: ActionFacts | undefined, now: ActionFacts): M
   if (before.toolchain !== now.toolchain || before.compiler !== now.compiler) return { code: 'compiler-changed' }
   if (!isSameList(before.args, now.args))
     return { code: 'arguments-changed', change: changedArguments(before.args, now.args) }
-  if (!isSameList(before.env.toSorted(), now.env.toSorted())) return { code: 'environment-changed' }
+  if (!isSameList(callersEnv(before), callersEnv(now))) return { code: 'environment-changed' }
   const times = Boolean(before.usesTimestamp || now.usesTimestamp)
   const source = now.hasNoHeaders ? undefined : now.tree.files[0]
   if (source !== undefined && !isEqualFile(before.tree.files[0], source, times)) return { code: 'source-changed' }
@@ -72,6 +72,11 @@ export function missReason(before: ActionFacts | undefined, now: ActionFacts): M
   return before.pathStates === now.pathStates && (before.hasOnlyFiles || hasSamePaths(before, now))
     ? { code: 'expired' }
     : { code: 'paths-changed' }
+}
+
+/** If a result depends on the date, the node may have added that as a variable for workers. */
+function callersEnv({ env, date }: ActionFacts): readonly string[] {
+  return env.filter((variable) => date === undefined || !variable.startsWith('SOURCE_DATE_EPOCH=')).sort()
 }
 
 const QUOTED_ARGUMENTS_MAX = 3

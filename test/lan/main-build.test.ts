@@ -2,14 +2,14 @@ import assert from 'node:assert/strict'
 import { after, before, suite, test } from 'node:test'
 import type { Running } from '../lab/command.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
-import { compilesDuring, startMesh } from '../lab/mesh.ts'
+import { compilesDuring, startMesh, statsOf } from '../lab/mesh.ts'
 import { labMissing } from '../lab/support.ts'
 import { debianSourceMissing } from './builds/debian-source.ts'
 import { PROJECTS } from './builds/projects.ts'
 import { type Workbench, workbench } from './builds/workbench.ts'
 
-/** Part of the compiles that must leave the machine of the build. */
-const REMOTE_SHARE_MIN = 0.7
+/** The three machines are equal, so each should get about a third of the compiles. */
+const WORKER_SHARE_MIN = 1 / 6
 
 suite(`hgbuild make of ${PROJECTS.main.name}`, { skip: labMissing() || debianSourceMissing() }, () => {
   let lab: Lab
@@ -22,7 +22,7 @@ suite(`hgbuild make of ${PROJECTS.main.name}`, { skip: labMissing() || debianSou
   })
   after(() => lab.destroy())
 
-  test('most compiles run on other machines, every object is the same, and the program works', async (t) => {
+  test('both workers get a share, every object is the same, and the program works', async (t) => {
     const counted = await compilesDuring(lab.host(1), async () => {
       const result = await (await bench.start(['hgbuild'])).ended
       const { compared, identical } = await bench.verify(result)
@@ -32,7 +32,10 @@ suite(`hgbuild make of ${PROJECTS.main.name}`, { skip: labMissing() || debianSou
     })
     // The cache began empty, so a hit is the result of a guess that a peer compiled.
     assert.ok(counted.remote > counted.cached, counted.told)
-    assert.ok(counted.remote + counted.cached >= counted.compiles * REMOTE_SHARE_MIN, counted.told)
+    const { byPeer, byReason } = await statsOf(lab.host(1))
+    for (const name of ['h2', 'h3']) assert.ok((byPeer[name] ?? 0) >= counted.compiles * WORKER_SHARE_MIN, counted.told)
+    // The client keeps a compile only because that is quickest.
+    assert.equal(counted.remote + counted.cached + (byReason['peers-busy'] ?? 0), counted.compiles, counted.told)
   })
 
   test('a worker killed in the middle, then the own node: the build ends as if nothing had happened', async () => {

@@ -102,11 +102,11 @@ suite('a client with Debian 13, and a worker without any compiler', { skip: miss
       const make = `make -C lua/src -B -j2 CC=${compiler} CFLAGS='-g -Wall -DLUA_USE_LINUX' o`
       assert.equal((await desk.run(`LC_ALL=C.UTF-8 ${make}`)).exitCode, 0)
       const plain = objectsMade(desk.folder)
-      const { exitCode, stderr } = await desk.run(`LC_ALL=C.UTF-8 hgbuild --no-cache ${make}`)
+      const { exitCode, stderr } = await desk.run(`LC_ALL=C.UTF-8 hgbuild --no-cache --no-fallback ${make}`)
       assert.equal(exitCode, 0, stderr)
       assert.deepEqual(objectsMade(desk.folder), plain)
       const [, compiles = 0, remote = 0] = /(\d+) compiles: (\d+) on bare/.exec(stderr)?.map(Number) ?? []
-      assert(compiles > 30 && remote >= 0.95 * compiles, stderr)
+      assert(compiles > 30 && remote === compiles, stderr)
     })
   }
 

@@ -89,7 +89,14 @@ suite('a LAN with a fault', { skip: SLOW || labMissing() }, () => {
     assert.deepEqual(await unreachedBy(one), [])
     const kept = (await diagnoses(one, 'peers')).map(({ verdict, found }) => `${verdict} ${found}`)
     assert.match(kept.join('\n'), /^ok 1 other node in the mesh\nwarn other nodes cannot connect to port 9000 /)
+    assert.match((await diagnoses(one, 'peers'))[1]?.todo ?? '', /^open the port: /)
     await onHost(one, 'ip rule delete pref 10')
+    await onHost(other, 'hg node stop')
+    startNode(other)
+    await eventually('the warning goes', NOTICED_MS, async () => {
+      const all = await diagnoses(one, 'peers')
+      return all.map(({ found }) => found).join() === '1 other node in the mesh'
+    })
   })
 
   test('a firewall that drops mDNS', { skip: programsMissing('nft') }, async () => {
@@ -116,6 +123,10 @@ suite('a LAN with a fault', { skip: SLOW || labMissing() }, () => {
     assert.match(problem, /^h1 at .* has a mesh key, and this node has none$/)
     assert.match(hint, /mesh\.key/)
     assert.deepEqual(await diagnoses(other, 'peers'), [{ check: 'peers', verdict: 'warn', found: problem, todo: hint }])
+
+    await onHost(other, `cp -p ${one.home}/mesh.key ${other.home}; hg node stop`)
+    startNode(other)
+    await meshComplete(lab.hosts, NOTICED_MS)
   })
 
   test('a version that has changed the protocol', async () => {
@@ -124,6 +135,10 @@ suite('a LAN with a fault', { skip: SLOW || labMissing() }, () => {
     const { problem, hint } = await trouble(one, 'other-version')
     assert.match(problem, /^h2 at .* runs version 99\.0\.0, which this node \(\d.*\) cannot work with$/)
     assert.match(hint, /same version/)
+
+    await onHost(other, 'hg node stop')
+    startNode(other)
+    await meshComplete(lab.hosts, NOTICED_MS)
   })
 
   test('a state folder that was copied: both machines take an identity of their own', async () => {

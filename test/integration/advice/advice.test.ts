@@ -4,13 +4,26 @@ import { namespacesMissing, programsMissing } from '../../lab/support.ts'
 import { AdviceRig } from './advice-rig.ts'
 import { ADVICE } from './catalogue.ts'
 import { ROWS } from './rows.ts'
-import { ASKS_NOTHING, FOLLOWED_BY_COLLEAGUES, NEEDS_ANOTHER_PLATFORM, UNTESTED } from './without-rows.ts'
+import {
+  ASKS_FOR_A_REPORT,
+  ASKS_NOTHING,
+  FOLLOWED_BY_COLLEAGUES,
+  FOLLOWED_IN_A_LAN,
+  NEEDS_ANOTHER_PLATFORM,
+  UNTESTED,
+} from './without-rows.ts'
 
 const skip = programsMissing('gcc', 'g++', 'clang', 'make', 'openssl') || namespacesMissing()
 
 test('every piece of advice has a row, or is listed as having none', () => {
   const withRows = Object.values(ROWS).flatMap((rows) => rows.flatMap(({ advice }) => advice))
-  const explained = [...withRows, ...NEEDS_ANOTHER_PLATFORM, ...FOLLOWED_BY_COLLEAGUES]
+  const explained = [
+    ...withRows,
+    ...NEEDS_ANOTHER_PLATFORM,
+    ...FOLLOWED_BY_COLLEAGUES,
+    ...FOLLOWED_IN_A_LAN,
+    ...ASKS_FOR_A_REPORT,
+  ]
   assert.deepEqual(
     explained.filter((name) => !ADVICE.has(name)),
     [],

@@ -4,6 +4,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers/promises'
 import { mustRun } from '../../lab/command.ts'
 import { awsEnvironment } from '../storage/minio.ts'
 
@@ -13,6 +15,8 @@ export interface PickyStorage {
   readonly env: Readonly<Record<string, string>>
   stop(): Promise<void>
 }
+
+const DISTANT_MS = 2_000
 
 /** By the method, the URL and the credentials of a request. */
 const REFUSALS: readonly (readonly [request: RegExp, status: number, code: string])[] = [
@@ -24,6 +28,7 @@ const REFUSALS: readonly (readonly [request: RegExp, status: number, code: strin
   [/^\w+ \/european\/.*\/us-east-1\//, 400, 'AuthorizationHeaderMalformed'],
   [/^\w+ \/broken\//, 500, 'InternalError'],
   [/^\w+ \/shared\/(?!own\/)/, 503, 'SlowDown'],
+  [/^\w+ http:\/\/storage\.invalid\//, 403, 'SecondLevelDomainForbidden'],
   [/^(?:GET|HEAD) /, 404, 'NoSuchKey'],
 ]
 
@@ -46,6 +51,8 @@ export async function startPickyStorage(folder: string): Promise<PickyStorage> {
     PROXY: createServer((request, response) =>
       request.headers['proxy-authorization'] ? serve(request, response) : response.writeHead(407).end(),
     ),
+    SILENT: createServer(),
+    KEEPING: createServer(keeping()),
     CLOSED: createServer(),
   }
   const ports: Record<string, string> = {}
@@ -64,6 +71,24 @@ function serve(request: IncomingMessage, response: ServerResponse): void {
   const line = `${request.method} ${request.url} ${request.headers.authorization}`
   const [, status = 200, code] = REFUSALS.find(([pattern]) => pattern.test(line)) ?? []
   request.resume().on('end', () => response.writeHead(status).end(code && `<Error><Code>${code}</Code></Error>`))
+}
+
+/** Keeps its objects, under any bucket's name. `distant` is slow to send them, and `full` takes none until it has an expiry rule. */
+function keeping(): (request: IncomingMessage, response: ServerResponse) => Promise<unknown> {
+  const objects = new Map<string, Buffer>()
+  return async (request, response) => {
+    const [, bucket, name = ''] = /^\/(\w+)(\?lifecycle|[^?]*)/.exec(request.url ?? '') ?? []
+    const body = await buffer(request)
+    if (request.method === 'PUT') {
+      const isFull = bucket === 'full' && name !== '?lifecycle' && !objects.has('?lifecycle')
+      if (!isFull) objects.set(name, body)
+      return response.writeHead(isFull ? 507 : 200).end()
+    }
+    const object = objects.get(name)
+    if (object === undefined) return response.writeHead(404).end('<Error><Code>NoSuchKey</Code></Error>')
+    if (bucket === 'distant') await setTimeout(DISTANT_MS)
+    return response.end(object)
+  }
 }
 
 async function listen(server: Server): Promise<string> {

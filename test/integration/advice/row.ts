@@ -45,6 +45,9 @@ export const OWN_MESH = { hasOwnNodes: true, settles: true, skip: SLOW } as cons
 /** Starts the node whose builds go to `pc`. */
 export const JOIN = 'start desk --slots 0 --peer $(address pc)'
 
+/** Waits until `desk` and `pc` have met. */
+export const MET = 'until hg peers | grep -q pc; do sleep 0.2; done'
+
 /** For advice to use a worker with the full sandbox. */
 export const TEXT_WORKER = {
   ...OWN_MESH,

@@ -88,6 +88,18 @@ export const BUILD_ROWS: readonly Row[] = [
       skip: SLOW || programsMissing('mold'),
     },
   ),
+  row(
+    'summary/thin-lto',
+    'hgbuild sh -c "clang -flto -c a.c; clang -flto -Bslow -shared a.o"',
+    'hgbuild sh -c "clang -flto=thin -c a.c; clang -flto=thin -Bslow -shared a.o"',
+    { ...TIMED, hasOwnNodes: true, setUp: `program slow/ld 'sleep 5.5; exec /usr/bin/ld "$@"'`, gain: /1 compile/ },
+  ),
+  row('change/split-source', explained('make -s -j4'), explained('--recache make -sB -j4'), {
+    ...TIMED,
+    setUp: `${SLOW_SOURCES.replace('seq 8', 'seq 4')}sed -i 's/i < 150/i < 1/' s[234].cc; sed -i 's/i < 150/i < 900/' s1.cc`,
+    follow: `sed -i 's/i < 900/i < 225/' s1.cc; for n in 2 3 4; do sed s/s1/s$n/ s1.cc > s$n.cc; done`,
+    gain: /4 compiles/,
+  }),
   row('change/parallel-links', explained('make -sB'), explained('make -sB -j4'), {
     setUp: `program slow/ld 'sleep 0.7; exec /usr/bin/ld "$@"'\n${makefile('all: 1.so 2.so 3.so 4.so', '%.so: a.o ; gcc -Bslow -shared a.o -o $@')}`,
     gain: /1 compile: 1 cached/,

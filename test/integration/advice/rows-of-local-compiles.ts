@@ -1,5 +1,6 @@
+import { REFUSAL_REMEMBERED_MS } from '../../../src/execution/executors/peer-refusals.ts'
 import { namespacesMissing, programsMissing } from '../../lab/support.ts'
-import { cached, distributed, OWN_MESH, type Row, row, TEXT_WORKER } from './row.ts'
+import { cached, distributed, JOIN, MET, OWN_MESH, type Row, row, TEXT_WORKER } from './row.ts'
 
 const GCC = 'hgbuild gcc -c a.c'
 const CLANG = 'hgbuild clang -c a.c'
@@ -30,6 +31,9 @@ export const LOCAL_ROWS: readonly Row[] = [
   distributed('cc/recorded-command-line', `${CLANG} -fembed-bitcode`, CLANG),
   distributed('cause/configuration-file', `${CLANG} --config ./more.cfg`, `${CLANG} -DMORE`, {
     setUp: 'echo -DMORE > more.cfg',
+  }),
+  distributed('cause/specs-option', `${GCC} -specs=more`, `${GCC} -DMORE`, {
+    setUp: `printf '*asm:\\n+ --defsym more=1\\n\\n*cpp:\\n+ -DMORE\\n' > more`,
   }),
   distributed('cause/host-option', `${GCC} -gtoggle`, GCC),
   distributed('cause/accelerator', `${GCC} -foffload=disable`, GCC),
@@ -67,10 +71,17 @@ export const LOCAL_ROWS: readonly Row[] = [
   distributed('cc/system-folder', `hgbuild sh -c "cd /etc; gcc -c $PWD/a.c -o $PWD/a.o"`, GCC),
   distributed('local/write-failed', `${GCC} -o out/a.o`, undefined, { follow: 'mkdir out' }),
   distributed('local/remote-failed', GCC, GCC, { setUp: 'echo "int a = b;" >> a.c', follow: 'sed -i s/=.b// a.c' }),
-  distributed('cc/tells-time', GCC, GCC, {
+  distributed('local/tells-time', GCC, GCC, {
     setUp: 'echo "char *stamp = __TIMESTAMP__;" >> a.c',
     follow: 'grep TIMESTAMP a.c > stamp.c; sed -i /TIMESTAMP/d a.c',
   }),
+  // The worker asks for the header only when it has been edited.
+  distributed(
+    'local/inputs-changed',
+    `edit b.h; pc=$(pid pc); kill -STOP $pc; (sleep 0.7; edit b.h; kill -CONT $pc) & ${GCC} -include b.h; wait`,
+    `${GCC} -include b.h`,
+    { ...OWN_MESH, setUp: `start pc; ${JOIN}; ${MET}` },
+  ),
   distributed('local/preprocess-failed', GCC, GCC, {
     setUp: `printf '#define NAME(x) #x\\n#include NAME(b.h)\\n' >> a.c`,
     follow: 'touch b.h',
@@ -83,6 +94,15 @@ export const LOCAL_ROWS: readonly Row[] = [
     ...TEXT_WORKER,
     setUp: `${TEXT_WORKER.setUp}; echo '#pragma GCC optimize "O2"' >> a.c`,
   }),
+  distributed(
+    ['local/peers-unable', 'local/declined-before'],
+    `${GCC} -flto; hg why a.c; edit; ${GCC} -flto`,
+    undefined,
+    {
+      ...TEXT_WORKER,
+      follow: `restart pc; sleep ${REFUSAL_REMEMBERED_MS / 1000}`,
+    },
+  ),
   distributed('cause/needs-tree', `${GCC} --coverage`, undefined, TEXT_WORKER),
   row(
     'cc/unknown-language',

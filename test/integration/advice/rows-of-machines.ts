@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
+import { SLOW } from '../../lab/slow-tests.ts'
 import { labMissing, programsMissing } from '../../lab/support.ts'
-import { cured, distributed, JOIN, OWN_MESH, type Row, row, TEXT_WORKER } from './row.ts'
+import { cured, distributed, JOIN, MET, OWN_MESH, type Row, row, TEXT_WORKER } from './row.ts'
 
 const DOCTOR = 'hg doctor'
 const GCC = 'hgbuild gcc -c a.c'
@@ -12,6 +13,8 @@ const OWN_GCC = 'mkdir -p sdk/bin; cp /usr/bin/gcc sdk/bin; echo $RANDOM >> sdk/
 const WITH_OWN_GCC = 'hgbuild $PWD/sdk/bin/gcc -c a.c'
 const shipped = `edit; ${WITH_OWN_GCC}; hg why a.c; hg doctor`
 const SHIPPED = { ...OWN_MESH, gain: /a\.c was compiled on pc/ }
+const whileStopped = (node: string, script: string) =>
+  `stopped=$(pid ${node}); kill -STOP $stopped; ${script}; kill -CONT $stopped`
 const KEYS = 'key pc 1; key desk 1'
 const inNetwork = (links: readonly string[], first = '') =>
   `unshare -n bash -c '${['link set lo up', ...links].map((each) => `ip ${each}; `).join('')}${first} HG_MDNS=on hg doctor; exit'`
@@ -31,6 +34,18 @@ const CABLE = [
 export const MACHINE_ROWS: readonly Row[] = [
   // Settings and state
   cured('doctor/start-node', 'node', DOCTOR, DOCTOR, { follow: 'start desk' }),
+  cured('doctor/silent-node', 'node', whileStopped('desk', DOCTOR), DOCTOR, {
+    setUp: 'start desk',
+    follow: 'hg node logs | grep running',
+    skip: SLOW,
+  }),
+  row('local/node-silent', `${whileStopped('desk', GCC)}; hg cache flush; hg why a.c`, `edit; ${GCC}; hg why a.c`, {
+    hasOwnNodes: true,
+    setUp: 'start desk',
+    follow: 'hg node logs | grep running',
+    gain: /no other machine is in the mesh/,
+    skip: SLOW,
+  }),
   cured('doctor/size-unit', 'settings', 'HG_CACHE_SIZE=5 hg doctor', 'HG_CACHE_SIZE=5G hg doctor'),
   cured('doctor/rename-file', 'settings', DOCTOR, DOCTOR, {
     setUp: 'cd $HG_HOME; touch config.toml; echo "slots = 1" > config.toml.txt',
@@ -184,6 +199,23 @@ export const MACHINE_ROWS: readonly Row[] = [
     follow: 'start pc --port $(cat port)',
     gain: IN_MESH,
   }),
+  row(
+    ['unreached/no-answer', 'summary/see-peers'],
+    'edit; hgbuild make -s a.o; hg peers',
+    'edit; hgbuild make -s a.o; hg peers',
+    {
+      ...OWN_MESH,
+      setUp: `start pc; port pc > port; stopped=$(pid pc); kill -STOP $stopped; echo $stopped > pid
+      start desk --slots 0 --peer 127.0.0.1:$(cat port)`,
+      follow: 'on pc hg node logs; kill -9 $(cat pid); start pc --port $(cat port)',
+      gain: /1 on pc/,
+    },
+  ),
+  distributed('local/peers-silent', whileStopped('pc', `sleep 4; ${GCC}`), GCC, {
+    ...OWN_MESH,
+    setUp: `start pc; ${JOIN}; ${MET}; ${GCC}`,
+    follow: 'hg peers | grep pc',
+  }),
   row('unreached/other-key-or-version', DOCTOR, DOCTOR, {
     ...OWN_MESH,
     setUp: `key pc 1; start pc; ${JOIN}`,
@@ -192,14 +224,14 @@ export const MACHINE_ROWS: readonly Row[] = [
   }),
   row('doctor/lost-peer', DOCTOR, DOCTOR, {
     ...OWN_MESH,
-    setUp: `start pc; port pc > port; ${JOIN}; until hg peers | grep -q pc; do sleep 0.2; done
+    setUp: `start pc; port pc > port; ${JOIN}; ${MET}
       kill -9 $(pid pc)`,
     follow: 'start pc --port $(cat port)',
     gain: IN_MESH,
   }),
   row('local/peers-lost', `edit; ${GCC}; hg why a.c`, 'hg node logs', {
     ...OWN_MESH,
-    setUp: `start pc; ${JOIN}; until hg peers | grep -q pc; do sleep 0.2; done; on pc hg peer block desk`,
+    setUp: `start pc; ${JOIN}; ${MET}; on pc hg peer block desk`,
     gain: /pc/,
   }),
 

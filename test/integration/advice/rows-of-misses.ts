@@ -1,3 +1,4 @@
+import { SLOW } from '../../lab/slow-tests.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cached, type Row, row } from './row.ts'
 
@@ -10,6 +11,17 @@ const COLOURED = 'hgbuild --no-remote gcc -c a.c -fdiagnostics-color=auto'
 const inTemporary = (option: string) =>
   `for _ in 1 2; do d=$(mktemp -d -p $PWD); cp a.c $d/t.c; (cd $d; hgbuild gcc ${option} -c t.c); hg cache flush; rm -r $d; done; hg why t.c`
 const HIT = /had the result/
+/** Picks a time zone in which the day ends between an odd run and the next. */
+const aroundMidnight = (command: string) =>
+  `[ $((RUN % 2)) = 0 ] && sleep 6 || export TZ=XXX$(date -u -d '+5 seconds' +%T); ${command}`
+const SMALL_CACHE = {
+  hasOwnNodes: true,
+  setUp: 'start desk --cache-size 1M',
+  follow: 'restart desk --cache-size 100M',
+  skip: SLOW,
+}
+const assembled = (folders: string) =>
+  `for d in ${folders}; do (cd $d; hgbuild gcc -g -S a.c; hg cache flush); done; hg why two/a.c`
 
 /** Advice under “Why not from the cache”, for gcc and clang. */
 export const MISS_ROWS: readonly Row[] = [
@@ -25,6 +37,20 @@ export const MISS_ROWS: readonly Row[] = [
   }),
   cached('miss/paths-changed', `mkdir -p d$RUN; ln -sfn d$RUN link; ${GCC} -Ilink`, `${GCC} -Ilink`, {
     setUp: line('#include <stddef.h>'),
+  }),
+  cached('miss/date-changed', aroundMidnight(GCC), aroundMidnight(`SOURCE_DATE_EPOCH=1 ${GCC}`), {
+    setUp: line('char *date = __DATE__;'),
+    skip: SLOW,
+  }),
+  cached(
+    'miss/expired',
+    `for n in 1 2 3 4; do echo "char b[400000] = {$RUN, $n};" > b.c; hgbuild gcc -c b.c; hg cache flush; done; sleep 3; ${GCC}`,
+    undefined,
+    SMALL_CACHE,
+  ),
+  cached('uncached/no-room', `sleep 3; ${GCC}`, undefined, {
+    ...SMALL_CACHE,
+    setUp: `${SMALL_CACHE.setUp}; ${line('char large[2 << 20] = {1};')}`,
   }),
 
   cached('uncached/cache-off', 'hgbuild --no-cache gcc -c a.c', GCC),
@@ -69,4 +95,8 @@ export const MISS_ROWS: readonly Row[] = [
     `for _ in 1 2; do ${GCC} -flto; hg cache flush; done; hg why a.c`,
     { gain: HIT },
   ),
+  row('sharing/same-paths', assembled('one two'), assembled('two'), {
+    setUp: 'for d in one two; do mkdir -p $d/.git; cp a.c $d; done',
+    gain: HIT,
+  }),
 ]

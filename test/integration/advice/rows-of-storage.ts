@@ -1,9 +1,14 @@
+import { SLOW } from '../../lab/slow-tests.ts'
+import { programsMissing } from '../../lab/support.ts'
 import { cured, type Row, row } from './row.ts'
 
 const TLS = 'AWS_ENDPOINT_URL=https://127.0.0.1:$TLS_PORT'
 const TRUSTED = 'AWS_CA_BUNDLE=$CERTIFICATES/valid.pem'
 /** Too long for DNS, so no server is asked. */
 const UNKNOWN_HOST = `${'x'.repeat(64)}.invalid`
+
+/** The proxy is the server, so no name is looked up. */
+const PROXIED = 'AWS_ENDPOINT_URL=http://storage.invalid HTTP_PROXY=http://ada:secret@127.0.0.1:$PROXY_PORT'
 
 /** The wrong settings, and what the advice makes of them. Without a correction, the rig's own settings apply. */
 const SETTINGS: readonly (readonly [advice: string, wrong: string, corrected?: string])[] = [
@@ -30,12 +35,22 @@ const SETTINGS: readonly (readonly [advice: string, wrong: string, corrected?: s
     `${TLS} ${TRUSTED}`,
   ],
   ['proxy', 'HTTP_PROXY=127.0.0.1:$CLOSED_PORT', 'HTTP_PROXY=127.0.0.1:$CLOSED_PORT NO_PROXY=127.0.0.1'],
+  ['virtual-host', PROXIED, `${PROXIED} AWS_S3_ADDRESSING_STYLE=virtual`],
   ['proxy-login', 'HTTP_PROXY=127.0.0.1:$PROXY_PORT', 'HTTP_PROXY=http://ada:secret@127.0.0.1:$PROXY_PORT'],
 ]
 
 const doctor = (settings: string) => `HG_CACHE_REMOTE=s3://results ${settings} hg doctor`
 const upload = (settings: string) =>
   `export HG_CACHE_REMOTE=s3://results AWS_ACCESS_KEY_ID=reader ${settings}; edit; hgbuild make -s a.o; hg cache flush; hg doctor`
+
+const inBucket = (name: string) => `export AWS_ENDPOINT_URL=http://127.0.0.1:$KEEPING_PORT HG_CACHE_REMOTE=s3://${name}`
+/** As the next CI job would. */
+const nextJob = (bucket: string, settings = '') =>
+  `${inBucket(bucket)} ${settings}; hg node stop; rm -rf $HG_HOME/cache; hgbuild make -sB a.o; hg cache flush; hg doctor`
+const COLLEAGUE = `${inBucket('near')}; home pc; on pc hgbuild make -s a.o; on pc hg cache flush`
+const FROM_BUCKET = { hasOwnNodes: true, setUp: COLLEAGUE, gain: /1 cached/, skip: SLOW }
+const SLOW_LOGIN = `program login 'sleep 12; echo "{\\"Version\\": 1, \\"AccessKeyId\\": \\"a\\", \\"SecretAccessKey\\": \\"b\\"}"'
+  printf '[default]\\ncredential_process = %s\\n' $PWD/login > config`
 
 export const STORAGE_ROWS: readonly Row[] = [
   ...SETTINGS.map(([name, wrong, corrected = '']) =>
@@ -46,4 +61,25 @@ export const STORAGE_ROWS: readonly Row[] = [
     settles: true,
     gain: /^ok +storage: .*read-only/m,
   }),
+  cured('storage/silent', 'storage', doctor('AWS_ENDPOINT_URL=http://127.0.0.1:$SILENT_PORT'), doctor(''), {
+    gain: /^ok +storage: s3:/m,
+    skip: SLOW,
+  }),
+  row('storage/full', nextJob('full'), `${nextJob('full')}; ${nextJob('full')}`, {
+    ...FROM_BUCKET,
+    setUp: '',
+    follow: `${inBucket('full')}; curl -sS --noproxy '*' -X PUT "$AWS_ENDPOINT_URL/full?lifecycle"`,
+    skip: SLOW || programsMissing('curl'),
+  }),
+  row('storage/slow', nextJob('distant'), nextJob('near'), FROM_BUCKET),
+  row('storage/other-key', nextJob('near'), `${nextJob('near/desk')}; ${nextJob('near/desk')}`, {
+    ...FROM_BUCKET,
+    setUp: `key desk 1; key pc 2; ${COLLEAGUE}`,
+  }),
+  row(
+    'storage/slow-credentials',
+    nextJob('near', 'AWS_CONFIG_FILE=$PWD/config AWS_ACCESS_KEY_ID= AWS_SECRET_ACCESS_KEY='),
+    nextJob('near'),
+    { ...FROM_BUCKET, setUp: `${SLOW_LOGIN}; ${COLLEAGUE}` },
+  ),
 ]

@@ -27,9 +27,13 @@ const database = (count: number) =>
   `echo "[${Array(count).fill('{\\"directory\\": \\"$PWD\\", \\"file\\": \\"a.c\\", \\"command\\": \\"cc -c a.c\\"}')}]" > compile_commands.json`
 const CHECKED = { gain: HIT, skip: programsMissing('clang-tidy'), settles: true }
 
+const cuda = (nvcc = `hgbuild ${NVCC}`) => `edit a.cu; ${nvcc} -c a.cu; hg why a.cu`
+const CUDA = { gain: /will be a cache hit/, skip: SLOW || cudaMissing() }
+
 /** Advice about cargo, clang-tidy and nvcc. Nodes identify these programs at their first call. */
 export const TOOL_ROWS: readonly Row[] = [
   row('rustc/incremental', crate('CARGO_INCREMENTAL=1'), crate(), RUST),
+  row('miss/environment-changed', crate('RUSTC_BOOTSTRAP=$RANDOM'), crate('RUSTC_BOOTSTRAP=1'), RUST),
   row('rustc/private-variable', crate('TOKEN=hunter2hunter2'), NEW_CRATE, {
     ...RUST,
     setUp: `${CRATE}; echo 'pub const TOKEN: Option<&str> = option_env!("TOKEN");' >> src/lib.rs`,
@@ -102,4 +106,16 @@ export const TOOL_ROWS: readonly Row[] = [
       settles: true,
     },
   ),
+  row('local/environment', cuda(`LD_PRELOAD=$PWD/other.so hgbuild ${NVCC}`), cuda(), {
+    ...CUDA,
+    setUp: 'gcc -shared -fPIC a.c -o other.so',
+  }),
+  row('local/unknown-compiler', cuda('hgbuild $PWD/bin/nvcc'), cuda(), {
+    ...CUDA,
+    setUp: `mkdir bin; unseen bin/nvcc ${NVCC}`,
+  }),
+  row('local/other-programs', cuda(`PATH=$PWD/bin:$PATH hgbuild ${NVCC}`), cuda(), {
+    ...CUDA,
+    setUp: `program bin/as 'exec /usr/bin/as "$@"'`,
+  }),
 ]
