@@ -18,6 +18,7 @@ export interface ReasonText {
 }
 
 export const HARMLESS = 'No action needed: this is quick, or can only run locally.'
+export const FIXED_TIME = 'Set SOURCE_DATE_EPOCH, or keep the date and time in one small source.'
 export const NOT_YET = 'No action needed: see docs/compiler-support.md and docs/rust.md for what peers can take.'
 
 /** The reasons that any tool can have, in words that fit every language. */
@@ -169,8 +170,7 @@ export const COMMON_REASONS = {
     why: 'it may use the date, the time or the age of a file, which differ on other machines',
     brief: 'uses the date or time',
     counted: 'using the date or time',
-    remedy:
-      'Keep __DATE__, __TIME__ and __TIMESTAMP__ in one small file. With gcc, SOURCE_DATE_EPOCH fixes the first two.',
+    remedy: FIXED_TIME,
   },
   'preprocess-failed': {
     why: 'its inputs could not be listed, so the local compiler ran to report why',

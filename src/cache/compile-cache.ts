@@ -42,6 +42,8 @@ export interface CompileCacheComponents extends LargeOutputsComponents, StoreRes
   readonly quiet: Pick<QuietTimes, 'wait'>
   /** The memory budget for deferred stores. */
   readonly laterMaxBytes: number
+  /** The size limit of the local store. */
+  readonly maxBytes?: number
   readonly provenance: { announce(rule: KeyRule): void; noteProducer(producer: Producer): void }
 }
 
@@ -239,6 +241,12 @@ export class CompileCache {
   /** Whether this node holds a result for the key. */
   has(key: ActionKey): boolean {
     return (this.#deferred.find(key) ?? this.#components.localStore.results.find(key)) !== undefined
+  }
+
+  /** False for a result that the local store evicts as soon as its call has ended. */
+  fits({ outputs }: CompileResult): boolean {
+    const { maxBytes = Number.POSITIVE_INFINITY } = this.#components
+    return [...outputs.values()].reduce((sum, { length }) => sum + length, 0) <= maxBytes
   }
 
   /** Whether the local store holds a file with these contents. */

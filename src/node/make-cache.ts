@@ -145,6 +145,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
     log,
     quiet,
     laterMaxBytes,
+    maxBytes: settings.cacheSize,
     memory,
     localStore: cache,
     mesh: meshCache,

@@ -1,9 +1,16 @@
-import { COUNTED_CAUSES, countedCause, type LocalReason, type ReasonText, withCause } from '../action/local-reason.ts'
+import {
+  COUNTED_CAUSES,
+  countedCause,
+  FIXED_TIME,
+  type LocalReason,
+  type ReasonText,
+  withCause,
+} from '../action/local-reason.ts'
 import { parseSubject, type ToolName } from '../base/programs/tool-names.ts'
 import type { MissReason } from '../cache/miss-reason.ts'
 import { LOCAL_REASONS, reasonText, TOOL_REASONS } from '../tools/reasons.ts'
 import type { JobStatus, LastCall } from './job-listing.ts'
-import { describeNoTree, describeUncached, UNCACHED } from './uncached-reasons.ts'
+import { describeNoTree, describeUncached } from './uncached-reasons.ts'
 
 const NO_ACTION = 'No action needed.'
 
@@ -49,7 +56,7 @@ export const MISSES: { readonly [Code in MissReason['code']]: ReasonText } = {
   'date-changed': {
     brief: 'date changed',
     why: 'it uses the date or time',
-    remedy: 'Set SOURCE_DATE_EPOCH, or keep __DATE__ and __TIME__ in one small file.',
+    remedy: FIXED_TIME,
   },
   'text-changed': {
     brief: 'preprocessed text changed',
@@ -162,7 +169,7 @@ export function missOfJob(
       why: `${job.miss === 'expired' ? '' : `${why}; and `}its result was not stored, because ${uncached.why}`,
     }
   if (job.miss === 'expired' && job.isCached === false)
-    return { why: 'its last result was not in the cache', remedy: `${MAY_MISS} ${UNCACHED['no-room'].remedy}` }
+    return { why: 'its last result was not in the cache', remedy: MAY_MISS }
   if (remedy !== NO_ACTION || job.isCached === undefined) return missed
   if (job.isCached && job.isTemporary) return missed // The same call will not come again.
   return { why, remedy: job.isCached ? WILL_HIT : MAY_MISS }

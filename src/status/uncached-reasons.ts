@@ -1,4 +1,4 @@
-import { type ReasonText, withCause } from '../action/local-reason.ts'
+import { FIXED_TIME, type ReasonText, withCause } from '../action/local-reason.ts'
 import type { ToolName } from '../base/programs/tool-names.ts'
 import type { ReasonWithCause, UncachedReason } from '../cache/uncached.ts'
 import { TOOL_REASONS } from '../tools/reasons.ts'
@@ -6,7 +6,6 @@ import { TOOL_REASONS } from '../tools/reasons.ts'
 type Explained = Pick<ReasonText, 'why' | 'remedy'>
 
 const NEXT_TIME = 'No action needed, unless that happens in every build.'
-const FIXED_TIME = 'Set SOURCE_DATE_EPOCH, or keep the date and time in one small source.'
 
 /** Each `why` is followed by its cause. */
 export const UNCACHED: Readonly<Record<UncachedReason, Explained>> = {

@@ -124,7 +124,8 @@ suite('a LAN with a fault', { skip: SLOW || labMissing() }, () => {
     assert.match(hint, /mesh\.key/)
     assert.deepEqual(await diagnoses(other, 'peers'), [{ check: 'peers', verdict: 'warn', found: problem, todo: hint }])
 
-    await onHost(other, `cp -p ${one.home}/mesh.key ${other.home}; hg node stop`)
+    cpSync(join(one.home, 'mesh.key'), join(other.home, 'mesh.key'))
+    await onHost(other, 'hg node stop')
     startNode(other)
     await meshComplete(lab.hosts, NOTICED_MS)
   })

@@ -234,7 +234,7 @@ function saverOf(
       await store(manifest.key, { ...leading, replaces }, 0)
     }
     await storing
-    return cache.has?.(key) === false ? { reason: 'no-room' } : undefined
+    return cache.has?.(key) === false || cache.fits?.(result) === false ? { reason: 'no-room' } : undefined
   }
 }
 

@@ -35,7 +35,7 @@ export interface ExecutorComponents {
     CompileCache,
     'lookUpAndClaim' | 'look' | 'storeLarge' | 'store' | 'storeLater' | 'storeLocally'
   > &
-    Partial<Pick<CompileCache, 'offload' | 'has'>>
+    Partial<Pick<CompileCache, 'offload' | 'has' | 'fits'>>
   /** Which results the cache refuses. */
   readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
   readonly recentManifests?: RecentManifests

@@ -120,6 +120,10 @@ export const CC_REASONS = {
       remedy:
         '`hg doctor` shows whether it can be sent to peers, or whether `hg config set compatible true` lets their clang help. Otherwise, install the same version on another machine.',
     },
+    'tells-time': {
+      remedy:
+        'Keep __DATE__, __TIME__ and __TIMESTAMP__ in one small file. With gcc, SOURCE_DATE_EPOCH fixes the first two.',
+    },
     'preprocess-failed': { why: 'the preprocessor failed or warned, so the local compiler ran to report it' },
   },
   noTree: NO_TREE_REASONS,
@@ -128,5 +132,6 @@ export const CC_REASONS = {
       remedy: 'Keep variables such as CPATH, LANG and SOURCE_DATE_EPOCH the same in each build.',
     },
     'header-changed': { why: 'a header or another file that it reads has changed' },
+    'date-changed': { remedy: 'Set SOURCE_DATE_EPOCH, or keep __DATE__ and __TIME__ in one small file.' },
   },
 } satisfies ToolReasons

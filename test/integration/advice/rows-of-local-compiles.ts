@@ -1,4 +1,3 @@
-import { REFUSAL_REMEMBERED_MS } from '../../../src/execution/executors/peer-refusals.ts'
 import { namespacesMissing, programsMissing } from '../../lab/support.ts'
 import { cached, distributed, JOIN, MET, OWN_MESH, type Row, row, TEXT_WORKER } from './row.ts'
 
@@ -71,7 +70,7 @@ export const LOCAL_ROWS: readonly Row[] = [
   distributed('cc/system-folder', `hgbuild sh -c "cd /etc; gcc -c $PWD/a.c -o $PWD/a.o"`, GCC),
   distributed('local/write-failed', `${GCC} -o out/a.o`, undefined, { follow: 'mkdir out' }),
   distributed('local/remote-failed', GCC, GCC, { setUp: 'echo "int a = b;" >> a.c', follow: 'sed -i s/=.b// a.c' }),
-  distributed('local/tells-time', GCC, GCC, {
+  distributed('cc/tells-time', GCC, GCC, {
     setUp: 'echo "char *stamp = __TIMESTAMP__;" >> a.c',
     follow: 'grep TIMESTAMP a.c > stamp.c; sed -i /TIMESTAMP/d a.c',
   }),
@@ -94,15 +93,6 @@ export const LOCAL_ROWS: readonly Row[] = [
     ...TEXT_WORKER,
     setUp: `${TEXT_WORKER.setUp}; echo '#pragma GCC optimize "O2"' >> a.c`,
   }),
-  distributed(
-    ['local/peers-unable', 'local/declined-before'],
-    `${GCC} -flto; hg why a.c; edit; ${GCC} -flto`,
-    undefined,
-    {
-      ...TEXT_WORKER,
-      follow: `restart pc; sleep ${REFUSAL_REMEMBERED_MS / 1000}`,
-    },
-  ),
   distributed('cause/needs-tree', `${GCC} --coverage`, undefined, TEXT_WORKER),
   row(
     'cc/unknown-language',

@@ -38,7 +38,7 @@ export const MISS_ROWS: readonly Row[] = [
   cached('miss/paths-changed', `mkdir -p d$RUN; ln -sfn d$RUN link; ${GCC} -Ilink`, `${GCC} -Ilink`, {
     setUp: line('#include <stddef.h>'),
   }),
-  cached('miss/date-changed', aroundMidnight(GCC), aroundMidnight(`SOURCE_DATE_EPOCH=1 ${GCC}`), {
+  cached('cc-miss/date-changed', aroundMidnight(GCC), aroundMidnight(`SOURCE_DATE_EPOCH=1 ${GCC}`), {
     setUp: line('char *date = __DATE__;'),
     skip: SLOW,
   }),
