@@ -15,6 +15,13 @@ export type AgentFailure =
 /** A node is running but did not answer as expected. */
 export class AgentError extends HybridgridError<AgentFailure> {}
 
+/** Whether a node is running, but gave no answer. */
+export function isSilence(
+  error: unknown,
+): error is AgentError & { readonly reason: { readonly code: 'AGENT_SILENT' } } {
+  return error instanceof AgentError && error.reason.code === 'AGENT_SILENT'
+}
+
 /** Queries the local node. Undefined if none is running; rejects with `AgentError` on an unexpected answer. */
 export type AskAgent = <T>(question: string, shape: Shape<T>, args?: unknown, maxMs?: number) => Promise<T | undefined>
 

@@ -69,7 +69,7 @@ export function mayReplicate(result: ActionResult): boolean {
 }
 
 /** The total size of a result's outputs. */
-export function totalBytes({ outputs }: ActionResult): number {
+export function totalBytes({ outputs }: { readonly outputs: readonly { readonly bytes: number }[] }): number {
   return outputs.reduce((total, { bytes }) => total + bytes, 0)
 }
 

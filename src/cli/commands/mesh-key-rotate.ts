@@ -2,7 +2,7 @@ import { isatty } from 'node:tty'
 import { ROTATE_ANSWER_MS } from '../../protocols/key-rotation.ts'
 import { isKnownMembers, isRotationReport } from '../../status/rotation.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
-import { AgentError } from '../agent-client.ts'
+import { type AgentError, isSilence } from '../agent-client.ts'
 import type { Command, Context } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { closableNode, untilRestarted } from '../nodes/close-mesh.ts'
@@ -38,7 +38,7 @@ export const meshKeyRotate: Command = {
     // By id, so that a machine that has joined since the list was shown gets nothing.
     const order = { members: plan.recipients.map(({ id }) => id), excluded: plan.excluded.map(({ id }) => id) }
     const report = await ask('rotate-key', isRotationReport, order, 2 * ROTATE_ANSWER_MS).catch((error: unknown) => {
-      throw error instanceof AgentError && error.reason.code === 'AGENT_SILENT' ? unfinished(error) : error
+      throw isSilence(error) ? unfinished(error) : error
     })
     if (report === undefined) throw noNode()
     if (report.own !== 'accepted') throw notRotated(report.own, file)

@@ -1,6 +1,6 @@
 import { ifThere } from '../../base/files/if-there.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
-import { AgentError, isAnything } from '../agent-client.ts'
+import { isAnything, isSilence } from '../agent-client.ts'
 import type { Command, Context } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { hasEnded } from '../nodes/processes.ts'
@@ -60,7 +60,7 @@ async function withRetries<T>(
     try {
       return await ask()
     } catch (error) {
-      const isBusy = error instanceof AgentError && error.reason.code === 'AGENT_SILENT'
+      const isBusy = isSilence(error)
       if (!isBusy || interrupted.aborted || clock.now() >= until) throw error
       if (!isReported) terminal.err('the node is not responding; retrying\n')
       await clock.sleep(POLL_MS)

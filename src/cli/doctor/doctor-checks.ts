@@ -18,7 +18,7 @@ import { isNodeStatus, isWorkerList } from '../../status/snapshot.ts'
 import { isFaultyList } from '../../status/verification.ts'
 import type { ToolCheck } from '../../tools/definition.ts'
 import { TOOLS } from '../../tools/registry.ts'
-import { AgentError, type AskAgent, identifyCompilers, isAnything } from '../agent-client.ts'
+import { type AskAgent, identifyCompilers, isAnything, isSilence } from '../agent-client.ts'
 import { checkCompatible } from '../cc/compatible-check.ts'
 import { checkScanner } from '../cc/scanner-check.ts'
 import { hgPrograms, programsNamed } from '../command-name.ts'
@@ -67,17 +67,16 @@ export const CHECKS: readonly Check[] = [
 export async function runChecks(context: CheckContext): Promise<readonly Finding[]> {
   const findings: Finding[] = []
   // A stopped node would otherwise keep each check waiting.
-  const silence = await context.ask('status', isAnything).then(() => undefined, asSilence)
+  const silence = await context.ask('status', isAnything).then(
+    () => undefined,
+    (error: unknown) => (isSilence(error) ? error : undefined),
+  )
   const ask: AskAgent = silence === undefined ? context.ask : () => Promise.reject(silence)
   for (const { name, run } of CHECKS) {
     const found = [await run({ ...context, ask })].flat()
     findings.push(...found.map((diagnosis) => ({ check: name, ...diagnosis })))
   }
   return findings
-}
-
-function asSilence(error: unknown): AgentError | undefined {
-  return error instanceof AgentError && error.reason.code === 'AGENT_SILENT' ? error : undefined
 }
 
 /** The timeout for commands such as `cc --version`. */

@@ -3,7 +3,7 @@ import { messageOf } from '../../base/errors.ts'
 import { NODE_START_MS } from '../../base/launcher/launcher-constants.ts'
 import { STARTED_BY_BUILD } from '../../status/node-fit.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
-import { AgentError } from '../agent-client.ts'
+import { isSilence } from '../agent-client.ts'
 import { type DetachComponents, type DetachInit, startDetached, untilReady } from './detach.ts'
 import { endIdleNode, isOlder } from './older-node.ts'
 import { processAlive } from './processes.ts'
@@ -51,7 +51,7 @@ export async function ensureNode(components: DetachComponents, init: EnsureNodeI
     const status = await ask('status', isNodeStatus).catch(() => undefined)
     if (status !== undefined) return { kind: 'running', status, startedByUs: false }
     if (error instanceof DeadlineError) return { kind: 'none', why: 'it is still starting', late: true }
-    const late = error instanceof AgentError && error.reason.code === 'AGENT_SILENT'
+    const late = isSilence(error)
     return { kind: 'none', why: messageOf(error).split('\n')[0] ?? '', late }
   }
 }

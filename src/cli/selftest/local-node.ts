@@ -14,7 +14,7 @@ import {
 } from '../../status/snapshot.ts'
 import { isUnreachedList, type UnreachedPeer } from '../../status/unreached.ts'
 import type { ProbeStatus } from '../../tools/cc/compatible/probe-listing.ts'
-import { AgentError, type AskAgent } from '../agent-client.ts'
+import { type AskAgent, isSilence } from '../agent-client.ts'
 import { probesOf } from '../cc/compatible-hints.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 
@@ -51,7 +51,7 @@ export function localNode(
         if (answer !== undefined) return answer
         throw new CommandError(EXIT.noNode, 'the node on this machine stopped during the test', 'see `hg node logs`')
       } catch (error) {
-        if (attempt === ATTEMPTS || !(error instanceof AgentError && error.reason.code === 'AGENT_SILENT')) throw error
+        if (attempt === ATTEMPTS || !isSilence(error)) throw error
       }
     }
   }

@@ -2,6 +2,7 @@ import type { Sha256Hex } from '../../base/data/digest.ts'
 import type { CallRecords } from '../../cache/call-records.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { ActionKey } from '../../cache/digest.ts'
+import { totalBytes } from '../../cache/mesh/cache-entry.ts'
 import { BATCH_KEYS_MAX, type ResultBatches } from '../../cache/mesh/result-batches.ts'
 import type { Sharing } from '../../cache/sharing.ts'
 import type { Call } from '../../execution/calls/call.ts'
@@ -175,5 +176,5 @@ export class PackUse {
 }
 
 function outputBytes(parts: readonly Part[]): number {
-  return parts.reduce((sum, { details }) => details.outputs.reduce((own, { bytes }) => own + bytes, sum), 0)
+  return parts.reduce((sum, { details }) => sum + totalBytes(details), 0)
 }
