@@ -28,8 +28,9 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
         const isCall = policy.priority === 'build' && policy.where === 'any'
         return { ...declined(isCall ? reasonOf([...failures.values()]) : 'peers-lost'), next: 'peer' }
       }
-      /** A build's job that is meant for certain peers waits while these are busy. */
-      const waitsForBusy = lazy(() => policy.priority === 'build' && placementOf(components, job).remoteOnly === true)
+      /** A build's job that may not run locally waits while its peers are busy. */
+      const isRemoteOnly = () => !job.call.options.fallback || placementOf(components, job).remoteOnly === true
+      const waitsForBusy = lazy(() => policy.priority === 'build' && isRemoteOnly())
 
       // Preparing can mean preprocessing. That is skipped if no peer is available, and done before a peer's slot is held.
       const looks = policy.where === 'any' || policy.priority === 'speculative'

@@ -167,6 +167,13 @@ test('--no-fallback says why instead of compiling here', async () => {
   assert.equal(launcher.verbs.at(-1), 'exit 111')
 })
 
+test('--no-fallback waits for a peer that refuses as busy', async () => {
+  const launcher = new FakeLauncher(COMPILE, ['HG_FALLBACK=off'], preprocessed)
+  let requests = 0
+  await serve(launcher, { compileOn: async () => (++requests === 1 ? Promise.reject(refusal('busy')) : compiled()) })
+  assert.deepEqual(launcher.verbs.slice(-2), ['print stderr [remote pi]', 'exit 0'])
+})
+
 test('--no-fallback still lets the local compiler report an error, and link', async () => {
   const failing = new FakeLauncher(COMPILE, ['HG_FALLBACK=off'], preprocessed)
   await serve(failing, { compileOn: async () => compiled({ exitCode: 1 }) })
