@@ -23,7 +23,7 @@ import { makeFolder } from '../base/files/make-folder.ts'
 import type { Logger } from '../base/log.ts'
 import type { Random } from '../base/random.ts'
 import { allHomes } from '../base/system/user-home.ts'
-import { hashesSourcePath } from '../toolchain/formats/object-formats.ts'
+import { hasGccBytecode, hashesSourcePath } from '../toolchain/formats/object-formats.ts'
 import { gccTarget } from '../toolchain/gcc-installation.ts'
 import { toolchainProcesses } from '../toolchain/toolchain-process.ts'
 import { collectFiles, placeFiles, placeList, withEarlyOutput } from './job-files.ts'
@@ -285,7 +285,7 @@ class SandboxRunner implements CompilerRunner {
     if (
       this.sandbox.kind === 'none' &&
       !request.mayRecordPaths &&
-      contents.some((bytes) => bytes !== undefined && containsSandboxPath(bytes, root))
+      contents.some((bytes) => bytes !== undefined && (containsSandboxPath(bytes, root) || hasGccBytecode(bytes)))
     )
       throw pathRefused('an output contains the path of the sandbox')
     const isRedirected = this.sandbox.kind !== 'namespaces' && request.files.some(({ path }) => isAbsolutePath(path))

@@ -5,7 +5,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { sha256 } from '../../src/base/data/digest.ts'
-import { hashesSourcePath, objectDigest, objectState } from '../../src/toolchain/formats/object-formats.ts'
+import {
+  hasGccBytecode,
+  hashesSourcePath,
+  objectDigest,
+  objectState,
+} from '../../src/toolchain/formats/object-formats.ts'
 import { SimRandom } from '../sim/random.ts'
 
 const cwd = mkdtempSync(join(tmpdir(), 'hg-formats-'))
@@ -79,4 +84,12 @@ test('only for MSVC does an anonymous namespace make symbols depend on the path 
   const targets = ['x86_64-pc-windows-msvc', 'x86_64-pc-windows-msvc -flto', 'x86_64-w64-windows-gnu']
   const objects = targets.map((target) => compiled(`clang -c --target=${target}`, 'a.cc'))
   assert.deepEqual(objects.map(hashesSourcePath), [true, true, false])
+})
+
+test('only gcc’s objects for link-time optimization have its bytecode', () => {
+  const commands = ['gcc -c -flto', 'gcc -c -flto -ffat-lto-objects', 'gcc -c', 'clang -c -flto']
+  assert.deepEqual(
+    commands.map((command) => hasGccBytecode(compiled(command, 'a.c'))),
+    [true, true, false, false],
+  )
 })

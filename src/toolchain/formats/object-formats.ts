@@ -52,6 +52,11 @@ export function hashesSourcePath(object: Uint8Array): boolean {
   return symbolNames(object).some((names) => names.includes('@?A0x'))
 }
 
+/** Whether gcc has compiled an object with `-flto`. It then holds the working directory, in a compressed section. */
+export function hasGccBytecode(object: Uint8Array): boolean {
+  return symbolNames(object).some((names) => names.includes('.gnu.lto_'))
+}
+
 interface Format {
   /** The minimum file length that the headers imply. */
   readonly end: (file: Buffer) => number

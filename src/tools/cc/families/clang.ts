@@ -67,6 +67,7 @@ export const CLANG: Family = {
     variesDwoId: false,
     namesOpenMpAfterInodes: true,
     stampsWithoutSeed: false,
+    recordsDirectoryInBytecode: false,
     profileFormat: 'profdata',
   },
   preprocessed: {

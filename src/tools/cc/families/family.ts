@@ -149,6 +149,8 @@ interface OutputTraits {
   readonly namesOpenMpAfterInodes: boolean
   /** Whether `-flto` and coverage write a random number or the time into the object, unless `-frandom-seed` is given. */
   readonly stampsWithoutSeed: boolean
+  /** Whether `-flto` writes the working directory into the object, whatever prefix maps there are. */
+  readonly recordsDirectoryInBytecode: boolean
   /** What `-fprofile-use` reads. A compiler that reads `.gcda` files also removes stale ones. */
   readonly profileFormat: 'gcda' | 'profdata'
 }

@@ -68,6 +68,7 @@ export const GCC: Family = {
     variesDwoId: true,
     namesOpenMpAfterInodes: false,
     stampsWithoutSeed: true,
+    recordsDirectoryInBytecode: true,
     profileFormat: 'gcda',
   },
   preprocessed: {

@@ -5,6 +5,7 @@ import type { Planned, SharedByOptions, Untouched } from '../../../contract/tool
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import { printed } from '../../../execution/remote/remote-result.ts'
 import { noting } from '../../../inputs/dependencies.ts'
+import type { Announcement } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { relevantEnvironment, withOwnLocale } from '../calls/environment.ts'
@@ -133,7 +134,7 @@ export async function planCompile(
       components,
       compile.job,
       tree,
-      onlyWhereVouched(components, invocation, remotePlan(components, call, compile, tree, knownOutputs)),
+      onlyWhereAble(components, invocation, remotePlan(components, call, compile, tree, knownOutputs)),
     ),
   })
 }
@@ -258,18 +259,22 @@ function remotePlan(
   }
 }
 
-/** A worker applies its own rules, so an option for which the user has vouched goes only where the owner has done so too. */
-function onlyWhereVouched(
+/**
+ * Leaves out the workers that cannot take a compile's options. One for which the user has vouched goes only where the
+ * owner has done so too. gcc's bytecode records the working directory, which only a sandbox can give the client's name.
+ */
+function onlyWhereAble(
   { peers }: Pick<CcComponents, 'peers'>,
-  { options }: CompileInvocation,
+  { family, options }: CompileInvocation,
   remote: RemotePlan,
 ): RemotePlan {
   const vouched = unlistedAmong(options)
-  if (vouched.length === 0) return remote
-  const unable = () =>
-    peers().flatMap(({ id, announcement }) =>
-      vouched.every(({ args }) => vouchedFor(announcement.safeOptions)?.allows(args, 'unknown-option')) ? [] : id,
-    )
+  const needsSandbox =
+    FAMILIES[family].outputs.recordsDirectoryInBytecode && options.some(({ args }) => args[0]?.startsWith('-flto'))
+  if (vouched.length === 0 && !needsSandbox) return remote
+  const isAble = ({ sandboxed, safeOptions }: Announcement) =>
+    (sandboxed || !needsSandbox) && vouched.every(({ args }) => vouchedFor(safeOptions)?.allows(args, 'unknown-option'))
+  const unable = () => peers().flatMap(({ id, announcement }) => (isAble(announcement) ? [] : id))
   return {
     ...remote,
     placement: (job, tried) => ({ ...(remote.placement?.(job, tried) ?? job), refusedBy: new Set(unable()) }),
