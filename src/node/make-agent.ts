@@ -277,7 +277,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     relativeSpeeds,
     overdueMarginMs: settings.overdueMarginMs,
     reputation: peers,
-    refusals: new PeerRefusals({ clock }),
+    refusals: new PeerRefusals({ clock, startOf: (peer) => peers.get(peer)?.announcement.startedAt }),
     peerFailures: new PeerFailures({ log, namedPaths, treeFiles: files }),
     nameOf: (peer: PeerId) => (peer === mesh.self ? 'local' : (peers.get(peer)?.announcement.name ?? peer)),
     producerOf: (id: PeerId) => ({

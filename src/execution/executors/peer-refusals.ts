@@ -14,31 +14,46 @@ const IRRELEVANT = /^-(?:[DUIMo]|W(?![alp],)|isystem|iquote|frandom-seed=)/
 
 type Refused = Pick<Action, 'command' | 'inputs' | 'size'>
 
+export interface PeerRefusalsComponents {
+  readonly clock: Pick<Clock, 'now'>
+  /** When a peer's node started. After a restart, it may have other settings or another version. */
+  readonly startOf: (peer: PeerId) => number | undefined
+}
+
+interface Refusal {
+  readonly until: number
+  readonly peerStartedAt: number | undefined
+}
+
 /** Remembers which kinds of actions peers have refused for their options, so that no more are prepared and sent. */
 export class PeerRefusals {
-  readonly #clock: Pick<Clock, 'now'>
-  /** Until when each peer is left out. */
-  readonly #byKind = new AgingMap<string, ReadonlyMap<PeerId, number>>(KINDS_MAX)
+  readonly #components: PeerRefusalsComponents
+  readonly #byKind = new AgingMap<string, ReadonlyMap<PeerId, Refusal>>(KINDS_MAX)
   #lastEndsAt = Number.NEGATIVE_INFINITY
 
-  constructor({ clock }: { readonly clock: Pick<Clock, 'now'> }) {
-    this.#clock = clock
+  constructor(components: PeerRefusalsComponents) {
+    this.#components = components
   }
 
   note(peer: PeerId, action: Refused): void {
+    const { clock, startOf } = this.#components
     const kind = kindOf(action)
-    this.#lastEndsAt = this.#clock.now() + REFUSAL_REMEMBERED_MS
-    this.#byKind.set(kind, new Map([...this.#current(kind), [peer, this.#lastEndsAt]]))
+    this.#lastEndsAt = clock.now() + REFUSAL_REMEMBERED_MS
+    const refusal = { until: this.#lastEndsAt, peerStartedAt: startOf(peer) }
+    this.#byKind.set(kind, new Map([...this.#current(kind), [peer, refusal]]))
   }
 
   /** The peers that have recently refused an action like this one. Undefined if none has. */
   of(action: Refused): ReadonlySet<PeerId> | undefined {
-    const current = this.#clock.now() < this.#lastEndsAt ? this.#current(kindOf(action)) : []
+    const current = this.#components.clock.now() < this.#lastEndsAt ? this.#current(kindOf(action)) : []
     return current.length === 0 ? undefined : new Set(current.map(([peer]) => peer))
   }
 
-  #current(kind: string): readonly (readonly [PeerId, number])[] {
-    return [...(this.#byKind.get(kind) ?? [])].filter(([, until]) => this.#clock.now() < until)
+  #current(kind: string): readonly (readonly [PeerId, Refusal])[] {
+    const { clock, startOf } = this.#components
+    return [...(this.#byKind.get(kind) ?? [])].filter(
+      ([peer, { until, peerStartedAt }]) => clock.now() < until && startOf(peer) === peerStartedAt,
+    )
   }
 }
 

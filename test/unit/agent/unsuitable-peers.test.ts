@@ -50,7 +50,7 @@ test('a peer that has refused some options gets no more sources with them for a 
   const { components, compile } = clientOf(CLANG, {
     compileOn: async (_, { args }) => (args.includes('-g') ? Promise.reject(refusal('inexact')) : compiled()),
   })
-  let now = 0
+  let [now, startedAt] = [0, 0]
   const dispatcher = new Dispatcher({
     ...components,
     peers: { alive: components.peers, schedulable: components.peers, subscribe: () => () => undefined },
@@ -59,11 +59,14 @@ test('a peer that has refused some options gets no more sources with them for a 
     localSlots: { free: 2 },
     latencyMs: () => 1,
   })
-  Object.assign(components, { dispatcher, refusals: new PeerRefusals({ clock: { now: () => now } }) })
+  const refusals = new PeerRefusals({ clock: { now: () => now }, startOf: () => startedAt })
+  Object.assign(components, { dispatcher, refusals })
   assert.equal(await compile('-g -c main.c'), 'peers-unable')
   assert.equal(await compile('-g -DOTHER -c other.c -o other.o'), 'declined-before')
   assert.equal(await compile('-c main.c'), 'peer')
   now += REFUSAL_REMEMBERED_MS
+  assert.equal(await compile('-g -c main.c'), 'peers-unable')
+  startedAt += 1 // The peer has restarted.
   assert.equal(await compile('-g -c main.c'), 'peers-unable')
 })
 
