@@ -9,7 +9,7 @@ import type { KeyRule } from '../protocols/notices.ts'
 import type { Producer } from '../protocols/producer.ts'
 import type { ActionResult } from './action-result.ts'
 import { isDamagedEntry, matchesOutputs, outputsOf, resultOf } from './compile-entry.ts'
-import type { CompileResult } from './compile-result.ts'
+import { type CompileResult, outputBytes } from './compile-result.ts'
 import { DeferredStores } from './deferred-stores.ts'
 import { type ActionKey, asBlobDigest } from './digest.ts'
 import { fingerprintOf } from './fingerprint.ts'
@@ -244,9 +244,9 @@ export class CompileCache {
   }
 
   /** False for a result that the local store evicts as soon as its call has ended. */
-  fits({ outputs }: CompileResult): boolean {
+  fits(result: CompileResult): boolean {
     const { maxBytes = Number.POSITIVE_INFINITY } = this.#components
-    return [...outputs.values()].reduce((sum, { length }) => sum + length, 0) <= maxBytes
+    return outputBytes(result) <= maxBytes
   }
 
   /** Whether the local store holds a file with these contents. */

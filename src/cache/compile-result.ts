@@ -48,3 +48,8 @@ export function withStdoutAsOutput(outputs: readonly string[], result: CompileRe
   const files = [...result.outputs].filter(([name]) => name !== STDOUT_NAME && outputs.includes(name))
   return { ...result, outputs: new Map([[STDOUT_NAME, result.stdout], ...files]), stdout: new Uint8Array() }
 }
+
+/** The size of all its output files. */
+export function outputBytes({ outputs }: Pick<CompileResult, 'outputs'>): number {
+  return [...outputs.values()].reduce((sum, { length }) => sum + length, 0)
+}

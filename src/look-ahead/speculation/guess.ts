@@ -3,6 +3,7 @@ import { LOCAL_CAUSES } from '../../action/local-reason.ts'
 import { messageOf } from '../../base/errors.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
+import { outputBytes } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import type { Answered, Attempt, Executor, Job, Outcome, Policy } from '../../contract/action.ts'
@@ -119,7 +120,7 @@ export class Guess {
 
   /** The size of the outputs that it holds. */
   get bytes(): number {
-    return [...(this.#answered?.produced.result.outputs.values() ?? [])].reduce((sum, { length }) => sum + length, 0)
+    return this.#answered === undefined ? 0 : outputBytes(this.#answered.produced.result)
   }
 
   /** Resolves when it has left the queue, or has ended without running. */

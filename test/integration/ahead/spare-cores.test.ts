@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { test } from 'node:test'
+import { type TestContext, test } from 'node:test'
 import { isMeshActivity } from '../../../src/status/activity.ts'
 import { isStats } from '../../../src/status/job-listing.ts'
-import { describeResult, mustRun, startCommand } from '../../lab/command.ts'
+import { describeResult, mustRun, runCommand, startCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { askNode } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
@@ -23,9 +23,10 @@ const ENDLESS = [
   'X40\n',
 ].join('\n')
 
-test('while all jobs of a build wait for a peer, its own machine compiles what follows', {
-  skip: programsMissing('gcc', 'make'),
-}, async (t) => {
+const skip = programsMissing('gcc', 'make')
+
+/** Starts a build, and returns when its first two compiles hang at a peer and the others have been guessed locally. */
+async function heldBuild(t: TestContext) {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-spare-cores-')))
   undo(t, () => rmSync(root, { recursive: true, force: true }))
   const idle = ['--fixed-load', '0']
@@ -48,6 +49,11 @@ test('while all jobs of a build wait for a peer, its own machine compiles what f
     const [activity] = await askNode(client, 'activity', isMeshActivity, { since: Date.now() })
     return started >= OTHERS.length && activity?.running.map(({ peer }) => peer).join() === 'worker,worker'
   })
+  return { cwd, client, worker, build, write }
+}
+
+test('while all jobs of a build wait for a peer, its own machine compiles what follows', { skip }, async (t) => {
+  const { cwd, client, worker, build, write } = await heldBuild(t)
   for (const stem of HELD) write(stem)
   await stopLoopbackNodes([worker])
   const result = await build.ended
@@ -60,4 +66,24 @@ test('while all jobs of a build wait for a peer, its own machine compiles what f
   const made = outputs()
   await mustRun(['make', '-B'], { cwd, env: client.env })
   assert.deepEqual(made, outputs())
+})
+
+test('a build that fails leaves nothing of what was compiled on spare cores', { skip }, async (t) => {
+  const { cwd, client, worker, build, write } = await heldBuild(t)
+  for (const stem of HELD) write(stem, '#error broken\n')
+  await stopLoopbackNodes([worker])
+  const { exitCode, stdout, stderr } = await build.ended
+  const files = readdirSync(cwd).sort()
+
+  const plain = await runCommand(['make', '-j2'], { cwd, env: client.env })
+  const errors = (text: string) =>
+    text
+      .split('\n')
+      .filter((line) => /error|Error/.test(line) && !/^hybridgrid:/.test(line))
+      .sort()
+  assert.deepEqual([exitCode, stdout, errors(stderr)], [plain.exitCode, plain.stdout, errors(plain.stderr)])
+  assert.deepEqual(
+    files.filter((name) => !name.endsWith('.c')),
+    ['Makefile', 'a.d', 'b.d'],
+  )
 })
