@@ -153,7 +153,7 @@ export const COMMON_REASONS = {
     brief: 'no other machine has this compiler',
     counted: 'because no other machine has this compiler',
     remedy:
-      '`hg doctor` shows whether it can be sent to peers. Otherwise, install the same version on another machine.',
+      '`hg doctor` shows whether it can be sent to peers, or whether `hg config set compatible true` lets their clang help. Otherwise, install the same version on another machine.',
   },
   'toolchain-in-transit': {
     why: 'its compiler was still being sent to other machines',
@@ -182,7 +182,7 @@ export const COMMON_REASONS = {
   'input-too-large': {
     why: 'its source, its command line or its output is too large to send',
     brief: 'too large to send',
-    remedy: 'Split the source file if you can.',
+    remedy: 'Split the source file, or shorten the command line.',
   },
   'inputs-changed': {
     why: 'one of its files changed while it was being sent',
@@ -211,7 +211,7 @@ export const COMMON_REASONS = {
   'peers-unable': {
     why: 'the other machines declined it, because their compilers might not give the same result',
     brief: 'declined by peers',
-    remedy: 'Some compiles need a peer with the same platform, compiler and hybridgrid version.',
+    remedy: 'Some compiles need a peer with a sandbox and the same platform, compiler and hybridgrid version.',
   },
   'declined-before': {
     why: 'the other machines do not take its options, or have just declined them',

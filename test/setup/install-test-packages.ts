@@ -64,6 +64,7 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   '/usr/share/doc/gcc-12-plugin-dev': ['gcc-12-plugin-dev', INTEGRATION],
   fakeroot: ['fakeroot', INTEGRATION],
   valgrind: ['valgrind', INTEGRATION],
+  faketime: ['faketime', INTEGRATION],
   bear: ['bear', INTEGRATION],
   'musl-gcc': ['musl-tools', INTEGRATION],
   '/usr/share/doc/busybox-static': ['busybox-static', INTEGRATION],

@@ -147,7 +147,7 @@ export const COMPATIBLE_ADVICE = {
   'known-clang': 'update hybridgrid, or build with a clang that has LLVM’s own version numbers, such as Homebrew’s',
   'same-clang': (peers: string) => `install the same major version of clang here and on ${peers}`,
   'install-clang': (commands: string) => `run ${commands}`,
-  'doctor-on-peer': (peer: string) => `run \`hg doctor\` on ${peer}`,
+  'doctor-on-peer': (peer: string) => `run \`hg doctor\` and \`hg peers\` on ${peer}`,
   'runnable-target': 'this machine must be able to link and run programs for the build’s target',
   'other-build': (peer: string) => `install another build of that version of clang on ${peer}`,
   'no-lto': (peer: string) =>

@@ -13,7 +13,7 @@ export const DOCTOR_ADVICE = {
   'report-peer-failure':
     'the build was correct but slower; this is a bug in hybridgrid, so please report it with `hg doctor --report`',
   'close-watchers': 'close other programs that watch files',
-  'raise-watches': (limit: string) => `raise the limit: sudo sysctl ${limit}`,
+  'raise-watches': (limit: string) => `raise the limit with \`sudo sysctl ${limit}\`, then run \`hg node restart\``,
   'node-in-terminal':
     'start the node from this terminal: `hg service remove`, `hg node stop`, `hg node start --detach`',
   'allow-folders': 'allow "node" in System Settings > Privacy & Security > Files & Folders, and answer any open prompt',

@@ -4,7 +4,7 @@ import { statStamp } from '../../base/files/file-stamp.ts'
 import type { SyncFiles } from '../../base/files/sync-files.ts'
 import type { Logger } from '../../base/log.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
-import type { Job } from '../../contract/action.ts'
+import type { Job, Outcome } from '../../contract/action.ts'
 import type { NamedPathsOf } from '../calls/named-paths.ts'
 import type { RemoteResult } from '../remote/remote-result.ts'
 
@@ -46,7 +46,7 @@ export class PeerFailures {
   }
 
   /** Runs the local compile of a job that has failed on `peer`. */
-  retrying<T>(job: Job, peer: string, answer: RemoteResult, compile: () => Promise<T>): Promise<T> {
+  retrying(job: Job, peer: string, answer: RemoteResult, compile: () => Promise<Outcome>): Promise<Outcome> {
     return this.onSuccess(job, compile, () => this.#note(job, peer, answer))
   }
 
@@ -54,12 +54,13 @@ export class PeerFailures {
    * Runs a job's local compile, and calls `succeeded` unless the source has errors. The launcher becomes the compiler, so
    * its exit code is unknown; but only a compiler that succeeds leaves a new output.
    */
-  async onSuccess<T>(job: Job, compile: () => Promise<T>, succeeded: () => void): Promise<T> {
+  async onSuccess(job: Job, compile: () => Promise<Outcome>, succeeded: () => void): Promise<Outcome> {
     const before = this.#outputState(job)
     const outcome = await compile()
     const after = this.#outputState(job)
-    if (after !== undefined && after !== before) succeeded()
-    return outcome
+    if (after === undefined || after === before) return outcome
+    succeeded()
+    return outcome.kind === 'finished' ? { ...outcome, exitCode: outcome.exitCode ?? 0 } : outcome
   }
 
   #outputState({ action, comparison, call: { hello } }: Job): string | undefined {

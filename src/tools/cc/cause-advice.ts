@@ -9,11 +9,16 @@ export const SELECTED_SPECS = 'a specs file that its options select'
 /** The same for a call that names its compiler by a relative path. */
 export const RELATIVE_COMPILER = 'the compiler’s relative path'
 
+/** Matches the arguments that make a compiler report its times or its use of memory. */
+export const REPORTS_COSTS = /(?:^|,)-(?:Q$|-?time\b|-statistics|f[\w-]*(?:time|mem|stat)-(?:report|trace)|fself-test)/
+
 type Advice = Pick<ReasonText, 'remedy'> & Partial<Pick<ReasonText, 'why'>>
 
 /** The words for a reason that fit one of its causes. Undefined if the general ones do. */
 export function adviceForCause(reason: LocalReason, cause: string): Advice | undefined {
   if (cause.endsWith(NEEDS_TREE)) return ONLY_PREPROCESSED
+  const isOption = reason === 'extra-output' || reason === 'unknown-option'
+  if (isOption && cause.split(' ').some((arg) => REPORTS_COSTS.test(arg))) return COST_REPORT
   if (reason === 'unknown-option' && isSafeOptions([cause]) && !cause.includes(';')) return vouchingAdvice(cause)
   const found = Object.values(CAUSE_ADVICE).find(
     ({ reason: own, causes }) => own === reason && (typeof causes === 'string' ? causes === cause : causes.test(cause)),
@@ -34,6 +39,12 @@ export const ONLY_PREPROCESSED: Advice = {
   why: 'other machines could only take its preprocessed source',
   remedy:
     'Peers need the same compiler and a full sandbox; run `hg doctor` there. The source’s headers must also be known in advance.',
+}
+
+/** For an option that matches `REPORTS_COSTS`. */
+export const COST_REPORT: Advice = {
+  why: 'it reports the time or memory that it takes',
+  remedy: 'Ask for that report only when you need it.',
 }
 
 interface CauseAdvice extends Advice {

@@ -116,10 +116,6 @@ export const CC_REASONS = {
       remedy:
         "Remove directories that contain another `as` or `ld` from the front of PATH, and those with other builds of the compiler's libraries from the library path.",
     },
-    'no-toolchain': {
-      remedy:
-        '`hg doctor` shows whether it can be sent to peers, or whether `hg config set compatible true` lets their clang help. Otherwise, install the same version on another machine.',
-    },
     'tells-time': {
       remedy:
         'Keep __DATE__, __TIME__ and __TIMESTAMP__ in one small file. With gcc, SOURCE_DATE_EPOCH fixes the first two.',

@@ -38,6 +38,7 @@ export const TIDY_REASONS = {
   reworded: {
     ...CC_REASONS.reworded,
     'unknown-language': { why: CC_REASONS.reworded['unknown-language'].why },
+    'no-toolchain': { remedy: OWN['no-tidy-peers'].remedy },
     'unknown-compiler': { why: 'clang-tidy or the compiler in its compilation database could not be identified' },
   },
 } satisfies ToolReasons

@@ -42,7 +42,7 @@ const OWN = {
     why: 'this run of cicc also makes the module ID, which may depend on its process and on the source file',
     brief: 'CUDA steps that make a module ID',
     counted: 'making a CUDA module ID',
-    remedy: 'Use CUDA 12.4 or later, whose cicc can always go to other machines.',
+    remedy: 'Use CUDA 12 or later, whose cicc can always go to other machines.',
   },
   'cuda-needs-linux': {
     why: 'nvcc is supported only on Linux',

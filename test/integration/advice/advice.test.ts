@@ -10,7 +10,6 @@ import {
   FOLLOWED_BY_COLLEAGUES,
   FOLLOWED_IN_A_LAN,
   NEEDS_ANOTHER_PLATFORM,
-  UNTESTED,
 } from './without-rows.ts'
 
 const skip = programsMissing('gcc', 'g++', 'clang', 'make', 'openssl') || namespacesMissing()
@@ -31,7 +30,7 @@ test('every piece of advice has a row, or is listed as having none', () => {
   // Several situations may share one text.
   const texts = new Set(explained.map((name) => ADVICE.get(name)))
   const others = [...ADVICE].filter(([, text]) => !texts.has(text) && !ASKS_NOTHING.test(text))
-  assert.deepEqual(others.map(([name]) => name).sort(), UNTESTED)
+  assert.deepEqual(others, [])
 })
 
 suite('following advice helps', { skip }, () => {

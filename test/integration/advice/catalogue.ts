@@ -15,7 +15,7 @@ import { OBSTACLES } from '../../../src/status/explanation/machines.ts'
 import { NETWORK_ADVICE } from '../../../src/status/networks.ts'
 import { KEEP_OPTIONS, MISSES, UNCACHED_LINK } from '../../../src/status/reasons.ts'
 import { UNCACHED } from '../../../src/status/uncached-reasons.ts'
-import { CAUSE_ADVICE, ONLY_PREPROCESSED, vouchingAdvice } from '../../../src/tools/cc/cause-advice.ts'
+import { CAUSE_ADVICE, COST_REPORT, ONLY_PREPROCESSED, vouchingAdvice } from '../../../src/tools/cc/cause-advice.ts'
 import { SHARING_ADVICE } from '../../../src/tools/cc/sharing/remedies.ts'
 import { TOOL_REASONS } from '../../../src/tools/reasons.ts'
 import { OBSERVER_ADVICE } from '../../../src/tools/shared/observed/observer-check.ts'
@@ -49,7 +49,12 @@ const TABLES: Table<Table<string | undefined>> = {
       [`${tool}-miss`, remedies(misses)],
     ]),
   ),
-  cause: remedies({ ...CAUSE_ADVICE, 'needs-tree': ONLY_PREPROCESSED, vouch: vouchingAdvice(ANYTHING) }),
+  cause: remedies({
+    ...CAUSE_ADVICE,
+    'needs-tree': ONLY_PREPROCESSED,
+    'cost-report': COST_REPORT,
+    vouch: vouchingAdvice(ANYTHING),
+  }),
   miss: { ...remedies(MISSES), 'same-options': KEEP_OPTIONS },
   uncached: remedies({ ...UNCACHED, link: UNCACHED_LINK }),
   sharing: sentences(SHARING_ADVICE),
@@ -59,7 +64,10 @@ const TABLES: Table<Table<string | undefined>> = {
   safety: sentences(SAFETY_ADVICE),
   sandbox: sentences(SANDBOX_ADVICE),
   observer: sentences(OBSERVER_ADVICE),
-  compatible: sentences(COMPATIBLE_ADVICE),
+  compatible: {
+    ...sentences(COMPATIBLE_ADVICE),
+    'install-clang': COMPATIBLE_ADVICE['install-clang'](`\`sudo apt install ${ANYTHING}`),
+  },
   network: sentences(NETWORK_ADVICE),
   firewall: sentences(FIREWALL_ADVICE),
   discovery: mapped(DISCOVERY_FAULTS, ({ hint }) => hint),

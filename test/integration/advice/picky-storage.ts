@@ -18,10 +18,11 @@ export interface PickyStorage {
 
 const DISTANT_MS = 2_000
 
-/** By the method, the URL and the credentials of a request. */
+/** By the method, the URL, the credentials and the year of a request. */
 const REFUSALS: readonly (readonly [request: RegExp, status: number, code: string])[] = [
   [/Credential=unknown\//, 403, 'InvalidAccessKeyId'],
   [/Credential=expired\//, 400, 'ExpiredToken'],
+  [/ in 2020$/, 403, 'RequestTimeTooSkewed'],
   [/^GET .*Credential=writer\//, 403, 'AccessDenied'],
   [/^PUT .*Credential=reader\//, 403, 'AccessDenied'],
   [/^\w+ \/missing\//, 404, 'NoSuchBucket'],
@@ -68,7 +69,9 @@ export async function startPickyStorage(folder: string): Promise<PickyStorage> {
 }
 
 function serve(request: IncomingMessage, response: ServerResponse): void {
-  const line = `${request.method} ${request.url} ${request.headers.authorization}`
+  const year = request.headers['x-amz-date']?.slice(0, 4)
+  const line = `${request.method} ${request.url} ${request.headers.authorization} in ${year}`
+  response.sendDate = false // Otherwise, the client would correct its clock by itself.
   const [, status = 200, code] = REFUSALS.find(([pattern]) => pattern.test(line)) ?? []
   request.resume().on('end', () => response.writeHead(status).end(code && `<Error><Code>${code}</Code></Error>`))
 }

@@ -1,4 +1,5 @@
 import { SLOW } from '../../lab/slow-tests.ts'
+import { RELEASES } from '../versions/released-program.ts'
 
 /** A situation in which the program gives advice, and how a user follows it. The scripts run in a new directory. */
 export interface Row {
@@ -36,17 +37,33 @@ unseen() { # Makes a program that starts another one where hgbuild cannot see it
   echo 'int main(int n, char **v) { unsetenv("LD_PRELOAD"); *v = PROGRAM; return execv(*v, v); }' |
     gcc -std=c89 -w -static -DPROGRAM="\\"$2\\"" -o $1 -xc -
 }
+package() { # Copies the installed package.
+  _from=$(dirname $(command -v hg))/..; mkdir "$1"; cp -a $_from/{bin,dist,package.json} "$1"; ln -s $_from/node_modules "$1"
+}
 edit() { echo "int v$(od -An -N4 -tx4 /dev/urandom | tr -d ' ');" >> \${1:-a.c}; }
 `
 
 /** For rows with several nodes of their own, which take seconds to start and meet. */
 export const OWN_MESH = { hasOwnNodes: true, settles: true, skip: SLOW } as const
 
+/** The version in `$OLD_BIN`, which only slow rows have. It ships compilers, but does not know rustc. */
+export const OLD_RELEASE = RELEASES['0.4.0']
+
+/** Gives `desk` and `pc` the same mesh key. */
+export const KEYS = 'key pc 1; key desk 1'
+
+/** Makes a compiler that no other machine has, because its bytes differ. */
+export const OWN_GCC = 'mkdir -p sdk/bin; cp /usr/bin/gcc sdk/bin; echo $RANDOM >> sdk/bin/gcc; ln -s /usr/lib sdk/lib'
+
 /** Starts the node whose builds go to `pc`. */
 export const JOIN = 'start desk --slots 0 --peer $(address pc)'
 
 /** Waits until `desk` and `pc` have met. */
 export const MET = 'until hg peers | grep -q pc; do sleep 0.2; done'
+
+/** Starts `desk`, and a worker `pc` whose sandbox program is then moved away from `copy/dist`. */
+export const BROKEN_WORKER = `package copy; UNDER="env PATH=$PWD/copy/bin:$PATH" start pc; ${JOIN}; ${MET}
+  hgbuild gcc -c a.c; mv copy/dist/sandbox .; kill -9 $(pgrep -P $(pid pc))`
 
 /** For advice to use a worker with the full sandbox. */
 export const TEXT_WORKER = {

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { SLOW } from '../../lab/slow-tests.ts'
 import { programsMissing } from '../../lab/support.ts'
-import { type Row, row } from './row.ts'
+import { BROKEN_WORKER, JOIN, MET, OWN_MESH, type Row, row } from './row.ts'
 
 const makefile = (...lines: readonly string[]) => `cat > Makefile <<'END'\n${lines.join('\n')}\nEND\n`
 const explained = (command: string) => `hgbuild ${command}; hg why`
@@ -25,6 +25,13 @@ const UNSEEN_MAKE = 'unseen build /usr/bin/make'
 const ADVISED_JOBS = `hg why | grep -o '\`-j[0-9]*' | tr -d '\`' > jobs`
 /** Such advice depends on the times of a build's steps, which other tests would distort. */
 const TIMED = { skip: SLOW }
+const MANY_SOURCES = SLOW_SOURCES.replace('seq 8', 'seq 12').replace('i < 150', 'i < 1500')
+const MANY_JOBS = explained('--no-cache make -sB -j12')
+const ON_SMALL_WORKER = {
+  ...OWN_MESH,
+  setUp: `${MANY_SOURCES}start pc --slots 1; ${JOIN}; ${MET}`,
+  gain: /\d+ on laptop/,
+}
 
 /** Advice in the summary, and in `hg why` for a whole build. They use the last build, so they must not run at once. */
 export const BUILD_ROWS: readonly Row[] = [
@@ -73,6 +80,22 @@ export const BUILD_ROWS: readonly Row[] = [
     ...TIMED,
     follow: ADVISED_JOBS,
     gain: / -j\d+\n.*\n +took .*: 8 compiles/,
+  }),
+  row('change/more-machines', MANY_JOBS, MANY_JOBS, {
+    ...ON_SMALL_WORKER,
+    follow: 'start laptop --slots 1 --peer $(address desk)',
+  }),
+  row('change/no-compiler', MANY_JOBS, MANY_JOBS, {
+    ...ON_SMALL_WORKER,
+    setUp: `${ON_SMALL_WORKER.setUp}; program hide 'mount --bind /dev/null $(realpath /usr/bin/g++); exec "$@"'
+      UNDER='unshare -m ./hide' start laptop --slots 16 --peer $(address desk)`,
+    follow: 'restart laptop --slots 1 --peer $(address desk)',
+  }),
+  row('change/failing', MANY_JOBS, MANY_JOBS, {
+    ...OWN_MESH,
+    setUp: `${MANY_SOURCES}${BROKEN_WORKER}`,
+    follow: `on pc hg doctor | grep 'restart it'; mv sandbox copy/dist; restart pc`,
+    gain: /\d+ on pc/,
   }),
   row('change/faster-steps', explained('sh -c "sleep 2; gcc -c a.c"'), explained('sh -c "gcc -c a.c"'), {
     ...TIMED,

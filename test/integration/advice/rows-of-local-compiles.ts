@@ -7,6 +7,7 @@ const CLANG = 'hgbuild clang -c a.c'
 const BITCODE = `${CLANG} -flto`
 const ANOTHER_AS = `program bin/as 'exec /usr/bin/as "$@"'`
 const LIBRARY = 'gcc -shared -fPIC a.c -o other.so'
+const WITH_SPECS = 'edit; hgbuild $PWD/sdk/bin/gcc -fPIC -c a.c'
 const NOT_X64 = process.arch !== 'x64' && 'names a processor of x86-64'
 
 /** Advice under “Why locally”, for gcc and clang. */
@@ -34,6 +35,20 @@ export const LOCAL_ROWS: readonly Row[] = [
   distributed('cause/specs-option', `${GCC} -specs=more`, `${GCC} -DMORE`, {
     setUp: `printf '*asm:\\n+ --defsym more=1\\n\\n*cpp:\\n+ -DMORE\\n' > more`,
   }),
+  row('cause/selected-specs', `${WITH_SPECS}; hg why a.c`, `${WITH_SPECS} -include b.h; hg why a.c`, {
+    gain: /no other machine has this compiler/,
+    setUp: `mkdir -p sdk/bin; cp /usr/bin/gcc sdk/bin; parts=$(dirname $(gcc -print-libgcc-file-name)); own=sdk\${parts#/usr}
+      mkdir -p $own; ln -s $parts/* $own; touch b.h; printf '*cc1:\\n+ -include b.h\\n\\n' > $own/pic.specs
+      gcc -dumpspecs | sed '/^[*]self_spec:/{n;s/$/%{fPIC:%:include(pic.specs)}/}' > $own/specs`,
+    follow: `file=$(sdk/bin/gcc -v -fPIC -c a.c 2>&1 | grep -o '/.*pic.specs$'); sed -i 's/-include b.h/-DPIC/' $file`,
+    settles: true,
+  }),
+  distributed('cause/relative-compiler', 'hgbuild bin/gcc -c a.c @more', 'hgbuild $PWD/bin/gcc -c a.c @more', {
+    setUp: `program bin/gcc 'exec /usr/bin/gcc "$@"'; echo -O1 > more`,
+    settles: true,
+  }),
+  distributed('cause/cost-report', `${GCC} -ftime-report`, GCC),
+  distributed('cause/cost-report', `${CLANG} -mllvm -time-passes`, CLANG),
   distributed('cause/host-option', `${GCC} -gtoggle`, GCC),
   distributed('cause/accelerator', `${GCC} -foffload=disable`, GCC),
   distributed('cause/architecture-option', `${CLANG} -Xarch_host -O1`, `${CLANG} -O1`),
@@ -68,6 +83,10 @@ export const LOCAL_ROWS: readonly Row[] = [
     gain: /compiled on pc/,
   }),
   distributed('cc/system-folder', `hgbuild sh -c "cd /etc; gcc -c $PWD/a.c -o $PWD/a.o"`, GCC),
+  distributed('local/input-too-large', `${GCC} @more`, undefined, {
+    setUp: 'seq -f -Wno-%0100g 25000 > more',
+    follow: 'echo -w > more',
+  }),
   distributed('local/write-failed', `${GCC} -o out/a.o`, undefined, { follow: 'mkdir out' }),
   distributed('local/remote-failed', GCC, GCC, { setUp: 'echo "int a = b;" >> a.c', follow: 'sed -i s/=.b// a.c' }),
   distributed('cc/tells-time', GCC, GCC, {

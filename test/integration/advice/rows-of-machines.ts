@@ -1,34 +1,18 @@
 import { existsSync } from 'node:fs'
 import { SLOW } from '../../lab/slow-tests.ts'
 import { labMissing, programsMissing } from '../../lab/support.ts'
-import { cured, distributed, JOIN, MET, OWN_MESH, type Row, row, TEXT_WORKER } from './row.ts'
+import { cured, distributed, JOIN, MET, OWN_MESH, type Row, row } from './row.ts'
 
 const DOCTOR = 'hg doctor'
 const GCC = 'hgbuild gcc -c a.c'
 const IN_MESH = /^ok +peers: 1 other node/m
 const IN_CONTAINER = ['/.dockerenv', '/run/.containerenv'].some(existsSync)
 const MERCURIAL = `program mercurial/hg 'echo Mercurial'`
-/** A compiler that no other machine has, because its bytes differ. */
-const OWN_GCC = 'mkdir -p sdk/bin; cp /usr/bin/gcc sdk/bin; echo $RANDOM >> sdk/bin/gcc; ln -s /usr/lib sdk/lib'
-const WITH_OWN_GCC = 'hgbuild $PWD/sdk/bin/gcc -c a.c'
-const shipped = `edit; ${WITH_OWN_GCC}; hg why a.c; hg doctor`
 const SHIPPED = { ...OWN_MESH, gain: /a\.c was compiled on pc/ }
+const WATCHES = '/proc/sys/user/max_inotify_watches'
+const available = (mib: number) => `printf 'MemTotal: 4194304 kB\\nMemAvailable: ${mib * 1024} kB\\n' > meminfo`
 const whileStopped = (node: string, script: string) =>
   `stopped=$(pid ${node}); kill -STOP $stopped; ${script}; kill -CONT $stopped`
-const KEYS = 'key pc 1; key desk 1'
-const inNetwork = (links: readonly string[], first = '') =>
-  `unshare -n bash -c '${['link set lo up', ...links].map((each) => `ip ${each}; `).join('')}${first} HG_MDNS=on hg doctor; exit'`
-const WALL = `nft add table inet wall; nft add chain inet wall out "{ type filter hook output priority 0; }"
-  nft add rule inet wall out udp dport 5353 drop;`
-/** It ends with its input, when the shell does. */
-const HOLDS_PORT = `coproc node -e "dgram.createSocket(\\"udp4\\").bind(5353, console.log); process.stdin.resume().on(\\"end\\", process.exit)"
-  read <&$COPROC;`
-const CABLE = [
-  'link add eth0 type veth peer name router',
-  'link set router up',
-  'link set eth0 up',
-  'address add 198.51.100.2/24 dev eth0',
-]
 
 /** Advice about this machine and its mesh, mostly from `hg doctor`. */
 export const MACHINE_ROWS: readonly Row[] = [
@@ -74,6 +58,22 @@ export const MACHINE_ROWS: readonly Row[] = [
     },
   ),
   cured('doctor/other-ports', 'ports', 'HG_PORT=$PLAIN_PORT hg doctor', 'HG_PORT=$CLOSED_PORT hg doctor'),
+  cured('doctor/free-memory', 'memory', DOCTOR, DOCTOR, {
+    setUp: `${available(100)}; program limited 'mount --bind meminfo /proc/meminfo; exec "$@"'
+      UNDER='unshare -m ./limited' start desk`,
+    follow: available(3000),
+    settles: true,
+    skip: labMissing(),
+  }),
+  // A user namespace has its own copy of that limit, so the machine's stays as it is.
+  cured('doctor/raise-watches', 'saved files', `edit; hgbuild make -s a.o 2>/dev/null; ${DOCTOR}`, undefined, {
+    setUp: `program limited 'echo 0 > ${WATCHES}; exec "$@"'; echo all: > Makefile
+      UNDER='unshare -Ur ./limited' start desk --ahead all`,
+    follow: `limit=$(hg doctor | grep -o 'max_user_watches=[0-9]*' | cut -d= -f2)
+      nsenter -U -t $(pid desk) --preserve-credentials sh -c "echo $limit > ${WATCHES}; hg node restart"`,
+    settles: true,
+    skip: labMissing(),
+  }),
 
   // Programs
   cured('doctor/install-compiler', 'compiler', 'PATH=$PWD/bin hg doctor', undefined, {
@@ -111,17 +111,6 @@ export const MACHINE_ROWS: readonly Row[] = [
       skip: labMissing(),
     },
   ),
-  cured('discovery/no-network', 'multicast', inNetwork([]), inNetwork(CABLE), { skip: labMissing() }),
-  cured('discovery/port-refused', 'multicast', inNetwork(CABLE, HOLDS_PORT), inNetwork(CABLE), { skip: labMissing() }),
-  cured(
-    'discovery/send-refused',
-    'multicast',
-    inNetwork(CABLE, WALL),
-    inNetwork(CABLE, `${WALL} nft insert rule inet wall out ip daddr 224.0.0.251 udp dport 5353 accept;`),
-    {
-      skip: labMissing() || programsMissing('nft'),
-    },
-  ),
   cured('doctor/node-in-terminal', 'directory', 'cd private; hg doctor', undefined, {
     setUp: `mkdir -m 700 private; chown nobody private
       UNDER='setpriv --bounding-set=-dac_override,-dac_read_search --inh-caps=-all' start desk`,
@@ -140,7 +129,7 @@ export const MACHINE_ROWS: readonly Row[] = [
     },
   ),
   cured('observer/reinstall', 'observer', '"a b/bin/hg" doctor', 'ab/bin/hg doctor', {
-    setUp: `from=$(dirname $(command -v hg))/..; mkdir "a b"; cp -a $from/{bin,dist,package.json} "a b"; ln -s $from/node_modules "a b"`,
+    setUp: 'package "a b"',
     follow: 'mv "a b" ab',
   }),
   cured(IN_CONTAINER ? 'sandbox/container' : 'sandbox/service', 'sandbox', '$NO_NAMESPACES hg doctor', DOCTOR),
@@ -233,27 +222,5 @@ export const MACHINE_ROWS: readonly Row[] = [
     ...OWN_MESH,
     setUp: `start pc; ${JOIN}; ${MET}; on pc hg peer block desk`,
     gain: /pc/,
-  }),
-
-  // Compilers that peers lack
-  row(['shipping/needs-key', 'cc/no-toolchain'], shipped, shipped, {
-    ...SHIPPED,
-    setUp: `${OWN_GCC}; start pc; ${JOIN}`,
-    follow: `${KEYS}; on pc hg node restart; hg node stop; ${JOIN}`,
-  }),
-  row('shipping/not-offered', shipped, shipped, {
-    ...SHIPPED,
-    setUp: `${OWN_GCC}; ${KEYS}; start pc; ${JOIN} --no-ship-toolchains`,
-    follow: `hg node stop; ${JOIN}`,
-  }),
-  row('shipping/does-not-fetch', shipped, shipped, {
-    ...SHIPPED,
-    setUp: `${OWN_GCC}; ${KEYS}; start pc --toolchain-size 0; ${JOIN}`,
-    follow: `on pc hg node stop; hg node stop; start pc; ${JOIN}`,
-  }),
-  row('shipping/no-sandbox', shipped, shipped, {
-    ...SHIPPED,
-    setUp: `${OWN_GCC}; ${KEYS}; ${TEXT_WORKER.setUp}`,
-    follow: `on pc $NO_NAMESPACES hg doctor | grep -A1 'warn sandbox' | grep hint; restart pc`,
   }),
 ]

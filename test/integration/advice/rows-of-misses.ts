@@ -1,6 +1,6 @@
 import { SLOW } from '../../lab/slow-tests.ts'
 import { programsMissing } from '../../lab/support.ts'
-import { cached, type Row, row } from './row.ts'
+import { cached, type Row, row, TEXT_WORKER } from './row.ts'
 
 const GCC = 'hgbuild gcc -c a.c'
 const UNLISTED = `${GCC} --signed-char`
@@ -20,6 +20,8 @@ const SMALL_CACHE = {
   follow: 'restart desk --cache-size 100M',
   skip: SLOW,
 }
+const inFolders = (folders: string) =>
+  `for d in ${folders}; do (mkdir -p $d; cp a.c $d; cd $d; mkdir -p .git; hgbuild gcc -c a.c; hg cache flush); done; hg why two/a.c`
 const assembled = (folders: string) =>
   `for d in ${folders}; do (cd $d; hgbuild gcc -g -S a.c; hg cache flush); done; hg why two/a.c`
 
@@ -55,6 +57,31 @@ export const MISS_ROWS: readonly Row[] = [
 
   cached('uncached/cache-off', 'hgbuild --no-cache gcc -c a.c', GCC),
   cached('uncached/tells-time', GCC, `SOURCE_DATE_EPOCH=1 ${GCC}`, { setUp: line('char *time = __TIME__;') }),
+  cached('uncached/unreadable-input', GCC, GCC, {
+    // As a generator writes if its input is a device.
+    setUp: `${COMPUTED}; printf '#line 1 "/dev/null"\\nint generated;\\n' >> a.c`,
+    follow: 'touch a.y; sed -i s,/dev/null,a.y, a.c',
+  }),
+  cached('uncached/input-too-large', GCC, GCC, {
+    setUp: `${COMPUTED}; printf 'extern int %s;\\n' $(head -c 1M /dev/zero | tr '\\0' v) > long.h
+      yes '#include "long.h"' | head -n 300 >> a.c`,
+    follow: `tail -n 299 a.c > rest.c; sed -i '6,$d' a.c`,
+    skip: SLOW,
+  }),
+  cached('uncached/reports-times', `${GCC} -fplugin=./report.so`, GCC, {
+    setUp: `echo 'int plugin_is_GPL_compatible; int plugin_init() { return write(2, "total time: 1\\n", 14) < 0; }' |
+      gcc -std=c89 -w -shared -fPIC -o report.so -xc -`,
+  }),
+  cached('uncached/tells-timestamp', 'hgbuild gcc -x c-header a.c', undefined, {
+    setUp: line('char *stamp = __TIMESTAMP__;'),
+    follow: 'grep TIMESTAMP a.c > stamp.c; sed -i /TIMESTAMP/d a.c',
+  }),
+  cached(
+    'uncached/outputs-unclear',
+    'while :; do rm -f a.o; done & hgbuild --no-remote gcc -c a.c; kill $!',
+    'hgbuild --no-remote gcc -c a.c',
+  ),
+  cached('uncached/inexact', 'hgbuild clang -g -c a.c', undefined, TEXT_WORKER),
   cached('uncached/assembler-input', GCC, GCC, {
     setUp: `echo > data; ${line('__asm__(".macro add name\\n.incbin \\"\\\\name\\"\\n.endm\\nadd data");')}`,
     follow: `sed -i /macro/d a.c; ${line('__asm__(".incbin \\"data\\"");')}`,
@@ -95,6 +122,10 @@ export const MISS_ROWS: readonly Row[] = [
     `for _ in 1 2; do ${GCC} -flto; hg cache flush; done; hg why a.c`,
     { gain: HIT },
   ),
+  row('miss/other-directory', inFolders('one two'), inFolders('two two'), {
+    setUp: 'echo "char *data = \\"$PWD/one/data\\";" >> a.c',
+    gain: HIT,
+  }),
   row('sharing/same-paths', assembled('one two'), assembled('two'), {
     setUp: 'for d in one two; do mkdir -p $d/.git; cp a.c $d; done',
     gain: HIT,

@@ -43,6 +43,8 @@ const doctor = (settings: string) => `HG_CACHE_REMOTE=s3://results ${settings} h
 const upload = (settings: string) =>
   `export HG_CACHE_REMOTE=s3://results AWS_ACCESS_KEY_ID=reader ${settings}; edit; hgbuild make -s a.o; hg cache flush; hg doctor`
 
+const nextBuild = 'export HG_CACHE_REMOTE=s3://results; edit; hgbuild make -s a.o; hg doctor'
+
 const inBucket = (name: string) => `export AWS_ENDPOINT_URL=http://127.0.0.1:$KEEPING_PORT HG_CACHE_REMOTE=s3://${name}`
 /** As the next CI job would. */
 const nextJob = (bucket: string, settings = '') =>
@@ -56,6 +58,18 @@ export const STORAGE_ROWS: readonly Row[] = [
   ...SETTINGS.map(([name, wrong, corrected = '']) =>
     cured(`storage/${name}`, 'storage', doctor(wrong), doctor(corrected), { gain: /^ok +storage: s3:/m }),
   ),
+  cured('storage/clock', 'storage', doctor('faketime 2020-06-01'), doctor(''), {
+    gain: /^ok +storage: s3:/m,
+    skip: programsMissing('faketime'),
+  }),
+  // An upgrade in place can take the file away for a moment.
+  row('storage/client-stopped', nextBuild, nextBuild, {
+    hasOwnNodes: true,
+    settles: true,
+    setUp: `package copy; UNDER="env PATH=$PWD/copy/bin:$PATH" start desk; mv $(find copy/dist -name s3-thread.js | tee place) .`,
+    follow: 'mv s3-thread.js $(cat place); hg node restart',
+    gain: /^ok +storage: s3:/m,
+  }),
   row('storage/no-uploads', upload(''), upload('HG_CACHE_REMOTE_MODE=read-only'), {
     hasOwnNodes: true,
     settles: true,

@@ -1,8 +1,9 @@
+import { dirname } from 'node:path'
 import { SLOW } from '../../lab/slow-tests.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
 import { skip as rustMissing } from '../rust/workspace.ts'
-import { type Row, row, TEXT_WORKER } from './row.ts'
+import { JOIN, KEYS, OWN_MESH, type Row, row, TEXT_WORKER } from './row.ts'
 
 const HIT = /had the result/
 const twice = (command: string, source: string) =>
@@ -29,6 +30,15 @@ const CHECKED = { gain: HIT, skip: programsMissing('clang-tidy'), settles: true 
 
 const cuda = (nvcc = `hgbuild ${NVCC}`) => `edit a.cu; ${nvcc} -c a.cu; hg why a.cu`
 const CUDA = { gain: /will be a cache hit/, skip: SLOW || cudaMissing() }
+const ptx = (architecture: string) => `edit a.cu; hgbuild ${NVCC} -arch=${architecture} -ptx a.cu; hg why a.cu`
+const steps = (options = '') =>
+  `echo "__global__ void k$RANDOM(float *a) { *a = 1; }" > a.cu; hgbuild ${NVCC} ${options} -arch=sm_86 -c a.cu; hg why 'a.cu: cicc for compute_86'`
+const CUDA_STEPS = {
+  ...OWN_MESH,
+  setUp: `${KEYS}; start pc; ${JOIN} --ship-cuda`,
+  gain: /was compiled on pc/,
+  skip: CUDA.skip,
+}
 
 /** Advice about cargo, clang-tidy and nvcc. Nodes identify these programs at their first call. */
 export const TOOL_ROWS: readonly Row[] = [
@@ -48,6 +58,24 @@ export const TOOL_ROWS: readonly Row[] = [
       setUp: `${CRATE}; mkdir bin; unseen bin/rustc $(command -v rustc)`,
     },
   ),
+  row('rustc/other-programs', crate('LD_LIBRARY_PATH=$PWD/lib'), crate(), {
+    ...RUST,
+    setUp: `${CRATE}; mkdir lib; from=$(rustc --print sysroot)/lib
+      cp $from/librustc_driver* lib; echo >> $(echo lib/*); ln -s $from/libLLVM* lib`,
+    skip: SLOW || rustMissing,
+  }),
+  row('rustc/unobserved', twice(cargo('PATH=$PWD/bin:$PATH'), 'src/main.rs'), twice(cargo(), 'src/main.rs'), {
+    ...RUST,
+    setUp: `${CRATE}; echo 'fn main() {}' > src/main.rs; program bin/cc 'exec /usr/bin/cc "$@"'`,
+    follow: `hg doctor | grep '^ok  *observer'; grep -i 'linker.*script' $(dirname $(command -v hg))/../docs/rust.md`,
+  }),
+  row('shipping/too-old', `${NEW_CRATE}; hg doctor`, `${NEW_CRATE}; hg doctor`, {
+    ...OWN_MESH,
+    setUp: `${CRATE}; ${KEYS}; UNDER="env PATH=$OLD_BIN:$PATH" start pc; ${JOIN}`,
+    follow: 'restart pc',
+    gain: /compiled on pc/,
+    skip: SLOW || rustMissing,
+  }),
   row('summary/cargo-variable', cargo('RUSTC_WRAPPER=$PWD/wrapper'), cargo(), {
     ...RUST,
     setUp: WRAPPER,
@@ -106,6 +134,14 @@ export const TOOL_ROWS: readonly Row[] = [
       settles: true,
     },
   ),
+  row('nvcc/host-specific', ptx('native'), ptx('sm_86'), CUDA),
+  row('nvcc/cuda-debug-info', steps('-G'), steps('-lineinfo'), CUDA_STEPS),
+  row(['nvcc/no-toolchain', 'shipping/needs-opt-in'], `${steps()}; hg doctor`, `${steps()}; hg doctor`, {
+    ...CUDA_STEPS,
+    setUp: `${KEYS}; program hide 'mount -t tmpfs none ${dirname(dirname(NVCC))}; exec "$@"'
+      UNDER='unshare -m ./hide' start pc; ${JOIN}`,
+    follow: `hg node stop; ${JOIN} --ship-cuda`,
+  }),
   row('local/environment', cuda(`LD_PRELOAD=$PWD/other.so hgbuild ${NVCC}`), cuda(), {
     ...CUDA,
     setUp: 'gcc -shared -fPIC a.c -o other.so',

@@ -1,6 +1,7 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import type { Tolerance } from '../calls/invocation.ts'
 import { inputKind } from '../calls/source-language.ts'
+import { REPORTS_COSTS } from '../cause-advice.ts'
 
 /** The reasons for refusing an option that say only that its inputs and outputs are not known. */
 const UNKNOWN_EFFECTS: ReadonlySet<LocalReason> = new Set([
@@ -16,8 +17,7 @@ export function mayBeObserved(reason: LocalReason): boolean {
 }
 
 const UNOBSERVABLE = [
-  // They report times or the use of memory.
-  /(?:^|,)-(?:Q$|-?time\b|-statistics|f[\w-]*(?:time|mem|stat)-(?:report|trace)|fself-test)/,
+  REPORTS_COSTS,
   // They may read stdin, or run a debugger.
   /[=,]-$|^-wrapper$/,
   // They write no object, or start the compiler again even in a dry run.
