@@ -14,7 +14,7 @@ export interface Time {
 export type Times = ReadonlyMap<string, Time>
 
 /** The slow tests make some of the shortest files the longest, and those must start first. */
-const FILE = join(import.meta.dirname, RUNS_SLOW_TESTS ? 'slow-test-times.txt' : 'test-times.txt')
+const fileOf = (withSlowTests: boolean) => join(import.meta.dirname, `${withSlowTests ? 'slow-' : ''}test-times.txt`)
 const HEADER =
   '# Wall and CPU seconds on two cores, three commands at a time. The runner writes this with --save-times.'
 
@@ -24,8 +24,8 @@ const CPU_SECONDS_PER_MINUTE = 110
 /** Assumed for a command that the table lacks. */
 const TYPICAL: Time = { seconds: 60, cpuSeconds: 30 }
 
-export function readTimes(): Times {
-  const rows = readFileSync(FILE, 'utf8').matchAll(/^ *(\d+) +(\d+) +(.+)$/gm)
+export function readTimes(withSlowTests: boolean = RUNS_SLOW_TESTS): Times {
+  const rows = readFileSync(fileOf(withSlowTests), 'utf8').matchAll(/^ *(\d+) +(\d+) +(.+)$/gm)
   return new Map(
     Array.from(rows, ([, wall, cpu, name = '']) => [name, { seconds: Number(wall), cpuSeconds: Number(cpu) }]),
   )
@@ -39,7 +39,7 @@ export function saveTimes(measured: Times, names: readonly string[]): void {
     const time = times.get(name)
     return time === undefined ? [] : `${cell(time.seconds)} ${cell(time.cpuSeconds)}  ${name}`
   })
-  writeFileSync(FILE, `${[HEADER, ...rows].join('\n')}\n`)
+  writeFileSync(fileOf(RUNS_SLOW_TESTS), `${[HEADER, ...rows].join('\n')}\n`)
 }
 
 /** The line above a command's output. */

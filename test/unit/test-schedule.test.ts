@@ -5,7 +5,8 @@ import { commandsOf, LEVELS } from '../runner/test-levels.ts'
 import { headingOf, minutesOf, nextIndex, readTimes, timesIn } from '../runner/test-times.ts'
 
 const COMMANDS = commandsOf(LEVELS)
-const TIMES = readTimes()
+/** Those of CI. The slow tests are not divided into batches. */
+const TIMES = readTimes(false)
 
 const namesOf = (commands: readonly { name: string }[]) => commands.map(({ name }) => name).sort()
 
