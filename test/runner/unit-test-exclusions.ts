@@ -23,6 +23,7 @@ export const EXCLUSIONS: Partial<Record<NodeJS.Platform, readonly Exclusion[]>> 
         'cli/build/routed-build',
         'cli/doctor/doctor-checks',
         'cli/wrappers/compilers-folder',
+        'cli/wrappers/unused-trees',
         'toolchain/toolchain-driver',
         'tools/cc/toolchain/toolchain-identity',
         'toolchain/toolchain-process',
@@ -34,13 +35,14 @@ export const EXCLUSIONS: Partial<Record<NodeJS.Platform, readonly Exclusion[]>> 
       ],
     },
     {
-      why: 'control groups, call records, the cache of links and the preload library do not exist on Windows',
+      why: 'control groups, call records, the cache of links, the observer and the preload library do not exist on Windows',
       files: [
         'base/path-states',
         'tools/cc/links/link-closure',
         'node/machine/cpu-quota',
         'node/machine/memory-limit',
         'repeats/reports',
+        'tools/shared/observed-paths',
       ],
     },
     {

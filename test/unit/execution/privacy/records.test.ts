@@ -125,6 +125,8 @@ test('a header is private until another compile has read the same contents, also
 
 test('the headers of a private source that 0.8.0 has recorded may be anywhere below its directory', (t) => {
   const { at, compile, restart, privateAmong } = sourceRecords(t)
+  mkdirSync(at('own'))
+  writeFileSync(at('own/own.c'), '')
   privateAmong('any.h')
   restart()
   const database = new DatabaseSync(at('sources.sqlite'))
