@@ -81,7 +81,8 @@ export const BUILD_ROWS: readonly Row[] = [
     follow: ADVISED_JOBS,
     gain: / -j\d+\n.*\n +took .*: 8 compiles/,
   }),
-  row('change/more-machines', MANY_JOBS, MANY_JOBS, {
+  // Yet more machines may still be the best change afterwards.
+  row('change/more-machines', MANY_JOBS, 'hgbuild --no-cache make -sB -j12', {
     ...ON_SMALL_WORKER,
     follow: 'start laptop --slots 1 --peer $(address desk)',
   }),

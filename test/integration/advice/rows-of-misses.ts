@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os'
 import { SLOW } from '../../lab/slow-tests.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cached, type Row, row, TEXT_WORKER } from './row.ts'
@@ -76,10 +77,12 @@ export const MISS_ROWS: readonly Row[] = [
     setUp: line('char *stamp = __TIMESTAMP__;'),
     follow: 'grep TIMESTAMP a.c > stamp.c; sed -i /TIMESTAMP/d a.c',
   }),
+  // Another compile for a.o waits for its header meanwhile.
   cached(
     'uncached/outputs-unclear',
-    'while :; do rm -f a.o; done & hgbuild --no-remote gcc -c a.c; kill $!',
+    'hgbuild gcc -c b.c -o a.o & hgbuild --no-remote gcc -c a.c 3> b.h; wait',
     'hgbuild --no-remote gcc -c a.c',
+    { setUp: `mkfifo b.h; ${line('#include "b.h"', 'b.c')}`, skip: availableParallelism() < 2 && 'needs two cores' },
   ),
   cached('uncached/inexact', 'hgbuild clang -g -c a.c', undefined, TEXT_WORKER),
   cached('uncached/assembler-input', GCC, GCC, {
