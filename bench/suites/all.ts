@@ -8,7 +8,7 @@ import { cudaSuite } from './cuda.ts'
 import { DESK_SUITES } from './desk.ts'
 import { FIRST_HITS_SUITES } from './first-hits.ts'
 import { kernelSuite } from './kernel.ts'
-import { cmakeSuite, redisSuite, serialSuite } from './main-suites.ts'
+import { cmakeSuite, largerCmakeSuite, redisSuite, serialSuite } from './main-suites.ts'
 import { memory } from './memory.ts'
 import { noPeers } from './no-peers.ts'
 import { packagesSuite } from './packages.ts'
@@ -20,7 +20,7 @@ import { warmRebuild } from './warm-rebuild.ts'
 import { worktree } from './worktree.ts'
 
 /** What plain `npm run bench` runs. */
-export const MAIN_SUITES: readonly MainSuite[] = [cmakeSuite, redisSuite, serialSuite, ...DESK_SUITES]
+export const MAIN_SUITES: readonly MainSuite[] = [cmakeSuite, largerCmakeSuite, redisSuite, serialSuite, ...DESK_SUITES]
 
 /** These run on request. */
 export const OTHER_SUITES: readonly Suite[] = [

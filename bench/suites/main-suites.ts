@@ -7,7 +7,7 @@ import { plain } from '../contenders/plain.ts'
 import { OURS_PARALLEL } from '../document/suite-table.ts'
 import { equalMachines } from '../main-suites/equal-machines.ts'
 import { type Entry, MACHINE_SHARE, MACHINES, type MainSuite, STEPS } from '../main-suites/main-suite.ts'
-import { less, redis, yamlCppWithNinja } from '../workloads/shipped-projects.ts'
+import { abseil, less, redis, yamlCppWithNinja } from '../workloads/shipped-projects.ts'
 
 /** What people type. */
 const JOBS = 4
@@ -46,6 +46,15 @@ export const cmakeSuite: MainSuite = {
     { ...DISTCC, contender: distcc, launcher: 'distcc', runs: 'every round' },
     { ...ICECC, launcher: 'icecc', runs: 'every round' },
   ],
+}
+
+/** The same with a larger project. */
+export const largerCmakeSuite: MainSuite = {
+  ...cmakeSuite,
+  name: 'cmake-abseil',
+  title: 'C++ with CMake: Abseil 20220623',
+  question: `The same for ${abseil.compiles} sources.`,
+  project: abseil,
 }
 
 /** A build that LTO dominates: from scratch, from the cache, and after an edit. */

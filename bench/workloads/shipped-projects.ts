@@ -74,6 +74,20 @@ export const yamlCppWithNinja: ShippedProject = {
   setLauncher: (launcher) => ['cmake', `-DCMAKE_CXX_COMPILER_LAUNCHER=${launcher}`, '.'],
 }
 
+const USES_ABSEIL = '#include "absl/strings/str_cat.h"\nint main() { return absl::StrCat(1, "a") != "1a"; }'
+
+/** Many small static libraries of C++, whose sources include large headers. */
+export const abseil: ShippedProject = {
+  ...yamlCppWithNinja,
+  ...fromDebian('abseil', '20220623'),
+  configure: ['cmake', '-GNinja', '-DCMAKE_CXX_COMPILER=g++', '-DCMAKE_BUILD_TYPE=Release', '.'],
+  compiles: 120,
+  programs: ['absl/*/*.a'],
+  prove: passes(
+    `echo '${USES_ABSEIL}' | g++ -I. -xc++ - -xnone -Wl,--start-group absl/*/*.a -Wl,--end-group && ./a.out`,
+  ),
+}
+
 /** Has a handwritten makefile with suffix rules. */
 export const less: ShippedProject = {
   ...fromDebian('less', '668', 'trixie'),
