@@ -53,7 +53,7 @@ export const COMPATIBLE_ROWS: readonly Row[] = [
   row('compatible/runnable-target', build('', '$PWD/sdk/bin/clang'), build('', '$PWD/sdk/bin/clang'), {
     ...COMPATIBLE,
     setUp: `${ownClang('pc')}; ${PC}; ${JOIN}; ${ownClang('sdk')}; program sdk/bin/ld 'exit 1'`,
-    follow: 'rm sdk/bin/ld; sleep 60', // A failed test is repeated after a minute.,
+    follow: 'rm sdk/bin/ld; sleep 60', // A failed test is repeated after a minute.
   }),
   row('compatible/doctor-on-peer', build(), build(), {
     ...COMPATIBLE,

@@ -94,7 +94,7 @@ export const WORKER_ROWS: readonly Row[] = [
     {
       ...OWN_MESH,
       setUp: `${FAULTY_PC}; ${JOIN} --no-sampling; ${MET}; ${DAMAGED_BY_WORKER}; hgbuild make -s a.o; cp a.c b.c
-        ! hgbuild --verify make -s b.o || true`,
+        hgbuild --verify make -s b.o || true`,
       follow: `hg jobs --from pc | grep a.o; rm a.o; hgbuild make -s a.o; grep RIGHT-WORD a.o
         restart pc; hg peer unblock pc`,
       gain: /1 on pc.*RIGHT-WORD/s,
