@@ -19,11 +19,12 @@ export function adviceForCause(reason: LocalReason, cause: string): Advice | und
   if (cause.endsWith(NEEDS_TREE)) return ONLY_PREPROCESSED
   const isOption = reason === 'extra-output' || reason === 'unknown-option'
   if (isOption && cause.split(' ').some((arg) => REPORTS_COSTS.test(arg))) return COST_REPORT
-  if (reason === 'unknown-option' && isSafeOptions([cause]) && !cause.includes(';')) return vouchingAdvice(cause)
   const found = Object.values(CAUSE_ADVICE).find(
     ({ reason: own, causes }) => own === reason && (typeof causes === 'string' ? causes === cause : causes.test(cause)),
   )
-  return found && { remedy: found.remedy, ...(found.why && { why: found.why }) }
+  if (found !== undefined) return { remedy: found.remedy, ...(found.why && { why: found.why }) }
+  const mayBeVouchedFor = reason === 'unknown-option' && isSafeOptions([cause]) && !cause.includes(';')
+  return mayBeVouchedFor ? vouchingAdvice(cause) : undefined
 }
 
 /** For an option that `safe-options` can name. */
@@ -171,6 +172,12 @@ export const CAUSE_ADVICE: Readonly<Record<string, CauseAdvice>> = {
     causes: /./,
     why: 'its compiler could not be identified',
     remedy: 'No action needed: the node tries again by itself.',
+  },
+  'dependency-options': {
+    reason: 'unknown-option',
+    causes: /^-(?:Wp,(?:.*,)?-)?M(?:M?D|[FGPQT])/,
+    why: 'its dependency options do not clearly ask for one regular file',
+    remedy: 'Ask for the dependency file once, with `-MD -MF FILE`.',
   },
   'response-quoting': {
     reason: 'response-file',

@@ -60,6 +60,8 @@ export const LOCAL_ROWS: readonly Row[] = [
   distributed('cause/response-quoting', `${CLANG} --rsp-quoting=posix @more`, `${CLANG} @more`, {
     setUp: 'echo -O1 > more',
   }),
+  distributed('cause/dependency-options', `${GCC} -MD -MF /dev/stdout`, `${GCC} -MD -MF a.d`),
+  distributed('cause/dependency-options', `${CLANG} -MP -MT a.o`, `${CLANG} -MP -MT a.o -MD -MF a.d`),
   distributed('cc/response-file', `${GCC} @more`, undefined, { follow: 'echo -O1 > more' }),
   distributed('local/unknown-option', `${CLANG} -dylib_file 'a;b'`, CLANG),
   distributed('cc/plugin', `${CLANG} -fplugin=./other.so`, CLANG, { setUp: LIBRARY }),

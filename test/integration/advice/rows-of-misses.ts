@@ -77,6 +77,13 @@ export const MISS_ROWS: readonly Row[] = [
     setUp: line('char *stamp = __TIMESTAMP__;'),
     follow: 'grep TIMESTAMP a.c > stamp.c; sed -i /TIMESTAMP/d a.c',
   }),
+  // A file that has just been written has the present time as its timestamp. One of these has it, whenever the compile runs.
+  cached('uncached/tells-timestamp', GCC, GCC, {
+    setUp: `now=$(date +%s); for at in $(seq 200); do
+        echo "char *stamp$at = __TIMESTAMP__;" > $at.h; touch -d @$((now - 3600 + at - 1)) $at.h; echo "#include \\"$at.h\\""
+      done >> a.c`,
+    follow: 'grep include a.c > stamp.c; sed -i /include/d a.c',
+  }),
   // Another compile for a.o waits for its header meanwhile.
   cached(
     'uncached/outputs-unclear',

@@ -60,7 +60,7 @@ export async function preprocessedKey(
   const hidden = hiddenFromText(invocation, { text, precompiled })
   if (hidden !== undefined) return hidden
   const timeAt = indexOfPresentTime(text, call.began.wallTime, components.clock.wallTime())
-  if (timeAt >= 0) return { reason: 'tells-time', cause: fileAt(text, timeAt) }
+  if (timeAt >= 0) return { reason: reasonForTimeAt(text, timeAt), cause: fileAt(text, timeAt) }
 
   const inputs = namedInputs(components.table, cwd)
   const marked = preprocessedFiles(run.text).filter((name) => !NO_FILE.test(name))
@@ -182,6 +182,11 @@ function indexOfPresentTime(text: string, from: number, to: number): number {
     if ((after + ZONE_STEP_SECONDS) % ZONE_STEP_SECONDS <= seconds) return index
   }
   return -1
+}
+
+/** `__TIMESTAMP__` gives the present time for a file that has just been written, as in `"Mon Jan  4 20:05:50 2027"`. */
+function reasonForTimeAt(text: string, at: number): 'tells-time' | 'tells-timestamp' {
+  return /"\w{3} \w{3} [ \d]\d $/.test(text.slice(Math.max(0, at - 20), at)) ? 'tells-timestamp' : 'tells-time'
 }
 
 function utf8(bytes: string): string {
