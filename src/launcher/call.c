@@ -13,6 +13,7 @@
 #include "hgbuild-args.h"
 #include "process-state.h"
 #include "restore-preload.h"
+#include "switches.h"
 #include "text.h"
 #include "user-path.h"
 #include "wrapper-record.h"

@@ -15,6 +15,7 @@
 #include "find-compiler.h"
 #include "local-slot.h"
 #include "signals.h"
+#include "switches.h"
 #include "text.h"
 
 static const struct call *call;

@@ -1,6 +1,5 @@
 #include "text.h"
 
-#include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,19 +28,6 @@ const char *base_name(const char *path) {
     if (*at == '/') name = at + 1;
   }
   return name;
-}
-
-bool is_off(const char *value) {
-  static const char *const SPELLINGS[] = {"off", "false", "no", "0"};
-  static const char SPACE[] = " \t\r\n";
-  if (value == NULL) return false;
-  value += strspn(value, SPACE);
-  for (size_t i = 0; i < sizeof SPELLINGS / sizeof *SPELLINGS; i++) {
-    const char *word = SPELLINGS[i], *rest = value;
-    while (*word != '\0' && tolower((unsigned char)*rest) == *word) word++, rest++;
-    if (*word == '\0' && rest[strspn(rest, SPACE)] == '\0') return true;
-  }
-  return false;
 }
 
 void *reallocate(void *old, size_t bytes) {

@@ -4,8 +4,6 @@
 
 #include "platform.h"
 
-#include <stdbool.h>
-
 /* Formats a newly allocated string, like `asprintf`. */
 char *text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
@@ -14,9 +12,6 @@ int by_text(const void *one, const void *other);
 
 /* The last component of a path. */
 const char *base_name(const char *path);
-
-/* Whether a variable's value, which may be NULL, means off. Mirrors src/base/data/switches.ts. */
-bool is_off(const char *value);
 
 /* `realloc` that exits when memory runs out. */
 void *reallocate(void *old, size_t bytes);

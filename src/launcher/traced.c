@@ -10,6 +10,7 @@
 
 #include "constants.h"
 #include "descriptors.h"
+#include "switches.h"
 #include "text.h"
 
 static long voluntary_switches(void) {
@@ -38,8 +39,7 @@ static bool is_tracer_named(const char *line) { return strcmp(system_text(text("
 long command_tracer(void) { return tracer_id() != 0 && is_tracer_named(COMMAND_TRACER_NAME "\n") ? tracer_id() : 0; }
 
 static bool find_tracer(void) {
-  const char *ignores = getenv(IGNORE_TRACER_VARIABLE);
-  if (ignores != NULL && *ignores != '\0' && !is_off(ignores)) return false;
+  if (is_on(IGNORE_TRACER_VARIABLE)) return false;
   /* /proc shows no tracer outside our PID namespace. A page fault can look like a stop, but not twice. */
   if (tracer_id() == 0) return stops_for_signal() && stops_for_signal();
   return !is_tracer_named(OWN_TRACER_NAME "\n") && command_tracer() == 0;

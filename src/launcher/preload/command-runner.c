@@ -1,7 +1,6 @@
 #include "command-runner.h"
 
 #include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/auxv.h>
 
@@ -9,6 +8,7 @@
 #include "../constants.h"
 #include "../program-file.h"
 #include "../scratch.h"
+#include "../switches.h"
 #include "programs.h"
 #include "table.h"
 
@@ -16,7 +16,7 @@ static const char *runner;
 
 void find_command_runner(void) {
   const char *program = (const char *)getauxval(AT_EXECFN);
-  if (getenv(CACHE_COMMANDS_VARIABLE) != NULL && program != NULL && runs_commands(program)) runner = table_lookup("=commands");
+  if (is_on(CACHE_COMMANDS_VARIABLE) && program != NULL && runs_commands(program)) runner = table_lookup("=commands");
 }
 
 const char *command_runner(void) { return runner; }

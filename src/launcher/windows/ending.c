@@ -12,6 +12,7 @@
 #include "../files.h"
 #include "../find-compiler.h"
 #include "../local-slot.h"
+#include "../switches.h"
 #include "../text.h"
 #include "call.h"
 #include "command-line.h"

@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
+import { mustRun } from '../../lab/command.ts'
 import { programsMissing } from '../../lab/support.ts'
-import { type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
+import { machineEnvironment, type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
 import { CommandProject, type Rule, waitForNextRun } from './command-project.ts'
 
-const skip = programsMissing('make', 'gcc', 'gdb', 'perl', 'flock')
+const HGBUILD = join(import.meta.dirname, '../../../bin/hgbuild')
+const skip = programsMissing('make', 'gcc', 'gdb', 'perl', 'flock', 'strace')
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-commands-')))
 const elsewhere = join(root, 'elsewhere')
 let mesh: OracleMesh
@@ -101,6 +103,18 @@ test('a command that cannot be cached is no longer observed, until --recache', {
   assert.equal(await parent(), 'run-command\n')
   assert.equal(await parent(), 'make\n')
   assert.equal(await parent('--recache'), 'run-command\n')
+})
+
+test('with HG_CACHE_COMMANDS=off, make starts its commands directly', { skip }, async () => {
+  const cwd = mkdtempSync(join(root, 'off-'))
+  writeFileSync(join(cwd, 'Makefile'), 'all: ; cat Makefile\n')
+  const started = (value: string) =>
+    mustRun([HGBUILD, '-q', 'strace', '-fqq', '-o|cat', '-etrace=execve', 'make'], {
+      cwd,
+      env: { ...machineEnvironment(), ...mesh.env, HG_CACHE_COMMANDS: value },
+    })
+  assert.match(await started('on'), /execve\("[^"]*run-command"/)
+  assert.doesNotMatch(await started('off'), /run-command/)
 })
 
 test('tests always run', { skip }, async () => {

@@ -86,8 +86,3 @@ void name_command(void) {
   add_environment(&hash);
   command.looked = command.name = end_key(&hash);
 }
-
-bool is_on(const char *variable) {
-  const char *value = getenv(variable);
-  return value != NULL && *value != '\0' && !is_off(value);
-}

@@ -47,9 +47,6 @@ bool is_within(const char *path, const char *directory);
 /* Whether a text matches one of these shell patterns, which end with NULL. */
 bool matches_any(const char *text, const char *const *patterns);
 
-/* Whether a variable switches something on. */
-bool is_on(const char *variable);
-
 /* Sets `command.name`. */
 void name_command(void);
 

@@ -8,6 +8,7 @@
 #include "../../../launcher/crc32.h"
 #include "../../../launcher/monotonic.h"
 #include "../../../launcher/records/node-state.h"
+#include "../../../launcher/switches.h"
 #include "../../../launcher/text.h"
 #include "replay.h"
 #include "reports.h"

@@ -20,6 +20,7 @@
 #include "../../../launcher/process-state.h"
 #include "../../../launcher/records/file-digests.h"
 #include "../../../launcher/records/node-state.h"
+#include "../../../launcher/switches.h"
 #include "../../../launcher/text.h"
 #include "../../../launcher/traced.h"
 #include "lookup.h"
