@@ -274,10 +274,18 @@ function onlyWhereAble(
   if (vouched.length === 0 && !needsSandbox) return remote
   const isAble = ({ sandboxed, safeOptions }: Announcement) =>
     (sandboxed || !needsSandbox) && vouched.every(({ args }) => vouchedFor(safeOptions)?.allows(args, 'unknown-option'))
-  const unable = () => peers().flatMap(({ id, announcement }) => (isAble(announcement) ? [] : id))
+  return withoutPeers(remote, () => peers().flatMap(({ id, announcement }) => (isAble(announcement) ? [] : id)))
+}
+
+/** Keeps a compile away from the peers that `unable` lists at the time. */
+function withoutPeers(remote: RemotePlan, unable: () => readonly PeerId[]): RemotePlan {
   return {
     ...remote,
-    placement: (job, tried) => ({ ...(remote.placement?.(job, tried) ?? job), refusedBy: new Set(unable()) }),
+    placement(job, tried) {
+      const placed = remote.placement?.(job, tried) ?? job
+      const ids = unable()
+      return ids.length === 0 ? placed : { ...placed, refusedBy: new Set([...ids, ...(placed.refusedBy ?? [])]) }
+    },
     actionFor: (action, peer) => (unable().includes(peer) ? undefined : remote.actionFor(action, peer)),
   }
 }
@@ -302,14 +310,8 @@ export function withDecision(
       !announcement.confirmsDecisions && announcement.toolchains.some((each) => each.id === toolchain.id) ? id : [],
     )
 
-  return {
+  const confirmed: RemotePlan = {
     ...remote,
-
-    placement(job, tried) {
-      const placed = remote.placement?.(job, tried) ?? job
-      const unable = unablePeers()
-      return unable.length === 0 ? placed : { ...placed, refusedBy: new Set([...unable, ...(placed.refusedBy ?? [])]) }
-    },
 
     async prepare(peer) {
       if (inspectsMachine)
@@ -319,9 +321,9 @@ export function withDecision(
     },
 
     actionFor(action, peer) {
-      if (unablePeers().includes(peer)) return undefined
       const sent = remote.actionFor(action, peer)
       return sent && { ...sent, command: { ...sent.command, ...(decision && { decision: decision.digest }) } }
     },
   }
+  return withoutPeers(confirmed, unablePeers)
 }
