@@ -27,25 +27,38 @@ export function folderStamper(table: PathTable, pack: Pack): (part: Part) => Uin
     const stamped = checks.slice()
     // The signer's directories were all different. If two are the same here, the launcher has to notice that.
     const identities = new Set<string | undefined>()
-    let folderAt = -1
-    let folder: ListedFolder | undefined
-    for (let at = 0; at < checks.length; at += 1) {
-      const position = checks[at] ?? 0
-      const check = pack.checkAt(position)
-      if (check?.kind === 'folder') [folderAt, folder] = [at, undefined]
-      if (check?.kind !== 'lookup' || !check.isUnlisted || folderAt < 0) continue
-      const shipped = checks[folderAt] ?? 0
-      const isFirstName = folder === undefined
-      folder ??= listed(shipped)
-      const isAlias = isFirstName && identities.has(folder?.identity)
+    for (const { at, absent } of foldersWithAbsentNames(pack, checks)) {
+      const folder = listed(checks[at] ?? 0)
+      const isAlias = identities.has(folder?.identity)
       identities.add(folder?.identity)
-      if (folder !== undefined) folder.lacks[position] ??= folder.names.lacks(check.name)
-      const holds = folder?.lacks[position] === true && !isAlias
-      stamped[folderAt] = holds && folder !== undefined ? folder.stamped : shipped
-      if (!holds) folderAt = -1
+      if (folder === undefined || isAlias) continue
+      if (absent.every((position) => lacksName(folder, pack, position))) stamped[at] = folder.stamped
     }
     return stamped
   }
+}
+
+interface AbsentNames {
+  /** The index of a directory's check among a part's checks. */
+  readonly at: number
+  /** The positions of the checks for names that it must lack. They follow the directory's check. */
+  readonly absent: number[]
+}
+
+function foldersWithAbsentNames(pack: Pack, checks: Uint16Array): readonly AbsentNames[] {
+  const folders: AbsentNames[] = []
+  checks.forEach((position, at) => {
+    const check = pack.checkAt(position)
+    if (check?.kind === 'folder') folders.push({ at, absent: [] })
+    else if (check?.kind === 'lookup' && check.isUnlisted) folders.at(-1)?.absent.push(position)
+  })
+  return folders.filter(({ absent }) => absent.length > 0)
+}
+
+function lacksName({ names, lacks }: ListedFolder, pack: Pack, position: number): boolean {
+  const check = pack.checkAt(position)
+  lacks[position] ??= check?.kind === 'lookup' && names.lacks(check.name)
+  return lacks[position]
 }
 
 function list(table: PathTable, pack: Pack, position: number, pass: number): ListedFolder | undefined {
