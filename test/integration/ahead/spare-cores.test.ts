@@ -75,7 +75,8 @@ test('a build that fails leaves nothing of what was compiled on spare cores', { 
   const { exitCode, stdout, stderr } = await build.ended
   const files = readdirSync(cwd).sort()
 
-  const plain = await runCommand(['make', '-j2'], { cwd, env: client.env })
+  // Plain `make -j2` might see the first error before it starts the second compile.
+  const plain = await runCommand(['make', '-k', 'a.o', 'b.o'], { cwd, env: client.env })
   const errors = (text: string) =>
     text
       .split('\n')
