@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { isNodeStatus } from '../status/snapshot.ts'
-import type { CommandSections, Context } from './command.ts'
+import type { Command, CommandSections, Context } from './command.ts'
 import { type CommandName, namingTerminal } from './command-name.ts'
 import { EXIT, type ExitCode, printError } from './exit-codes.ts'
 import { commandHelp, commandList, groupHelp, mainHelp } from './help.ts'
@@ -51,7 +51,7 @@ export async function runHg(
         terminal: isVerbatim ? terminal : namingTerminal(terminal, name, ['out', 'raw']),
       })
     } finally {
-      await warnAboutOlderNode({ ...context, terminal })
+      await warnAboutOlderNode({ ...context, terminal }, found.command)
     }
   } catch (error) {
     return printError(error, terminal)
@@ -59,8 +59,9 @@ export async function runHg(
 }
 
 /** Runs after the command, which may have stopped the node. */
-async function warnAboutOlderNode({ ask, terminal }: Context): Promise<void> {
+async function warnAboutOlderNode({ ask, terminal }: Context, { words }: Command): Promise<void> {
   const node = await ask('status', isNodeStatus).catch(() => undefined) // The command has reported any error.
-  const notice = node && olderNodeNotice(node, { version: packageVersion })
+  const hasRestarted = words.join(' ') === 'node restart'
+  const notice = node && olderNodeNotice(node, { version: packageVersion, hasRestarted })
   if (notice !== undefined) terminal.err(`${notice}\n`)
 }

@@ -7,12 +7,12 @@ import { environmentOf, hasEnded } from './processes.ts'
 /** The notice for a node that kept running across an upgrade; undefined unless it is older than `version`. */
 export function olderNodeNotice(
   node: Pick<NodeStatus, 'name' | 'version'>,
-  { version }: { readonly version: string },
+  { version, hasRestarted }: { readonly version: string; readonly hasRestarted?: boolean },
   platform: NodeJS.Platform = process.platform,
 ): string | undefined {
   if (!isOlder(node.version, version)) return undefined
-  // On Windows, a restart stays within the old process.
-  const canRestart = platform !== 'win32' && !isOlder(node.version, RESTARTS_SINCE)
+  // On Windows, a restart stays within the old process. Elsewhere, it stays within the node's own installation.
+  const canRestart = platform !== 'win32' && !hasRestarted && !isOlder(node.version, RESTARTS_SINCE)
   const commands = canRestart ? '`hg node restart`' : '`hg node stop`, then `hg node start`'
   return `node ${node.name} still runs version ${node.version}; restart it to use ${version}: ${commands}`
 }

@@ -54,6 +54,17 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
     assertIncludes(await fieldsOf(present, 'secret.c'), fields)
   })
 
+  test('if its node runs from another installation, the advice leads to this version', async (t) => {
+    const project = new SmallProject(t)
+    const present = installed(PRESENT, project)
+    await installed(released, project).start()
+    assert.match(await present.run('hg peers'), /: `hg node restart`\n$/)
+    assert.match(await present.run('hg node restart'), /: `hg node stop`, then `hg node start`\n$/)
+    await present.run('hg node stop')
+    await present.start()
+    assert.doesNotMatch(await present.run('hg peers'), /still runs/)
+  })
+
   test('its archive gives hits', async (t) => {
     const [old, present] = [installed(released, new SmallProject(t)), installed(PRESENT, new SmallProject(t))]
     await old.run('hgbuild make')
