@@ -1,6 +1,6 @@
 import { DESTINATION_VARIABLES } from '../launcher/build-variables.ts'
 
-/** Mirrored by `is_off` in src/launcher/text.c. */
+/** Mirrored by `is_off` in src/launcher/switches.h. */
 const SPELLINGS: ReadonlyMap<string, boolean> = new Map([
   ...['on', 'true', 'yes', '1'].map((word) => [word, true] as const),
   ...['off', 'false', 'no', '0'].map((word) => [word, false] as const),

@@ -44,8 +44,11 @@ export const FORMAT_VERSIONS = {
   'sources.sqlite': 1,
   'result-folders.sqlite': 1,
   'outputs.sqlite': 1,
-  // Part of each record's name. It also covers `agent.state`, `hit-reports` and `file-digests`, which are made anew if they are lost.
+  // Part of each record's name. It also covers `agent.state`, `hit-reports` and `file-digests`, which are made anew if they are lost,
+  // and the packs in the cache, in archives and in buckets.
   'cache/records': RECORD_FORMAT,
+  // Part of each command's name, so no version reads another's records and results.
+  'cached commands': 1,
   // Only its name counts.
   'cached-code-notice': 1,
   // Only its time counts.

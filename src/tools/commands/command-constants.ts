@@ -1,7 +1,8 @@
 // What the node and the command runner agree on. Every export appears in native/command-constants.h.
 
-/** Covers the keys, the records and the stored entries. It is part of a command's name, so no version reads another's. */
-export const COMMAND_FORMAT = 1
+import { FORMAT_VERSIONS } from '../../base/state/format-versions.ts'
+
+export const COMMAND_FORMAT = FORMAT_VERSIONS['cached commands']
 
 /** A hit takes about 2 ms, and observing a command twice costs more than ten hits on it save. */
 export const COMMAND_CPU_MIN_MS = 10
