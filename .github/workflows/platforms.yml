@@ -30,10 +30,10 @@ jobs:
           - { name: Linux x64, runner: ubuntu-24.04 }
           - { name: Docker with default restrictions, runner: ubuntu-24.04, container: 'node:24-bookworm' }
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
           cache: npm
@@ -61,7 +61,7 @@ jobs:
     env:
       HG_TEST_SHARD: ${{ matrix.shard }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
           # Some tests build released versions.

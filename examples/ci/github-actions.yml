@@ -18,7 +18,7 @@ jobs:
       HG_HOME: /var/lib/hybridgrid
       HG_MDNS: "off"
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
       - uses: actions/cache@v5
         with:
           path: hg-cache.bin
