@@ -44,7 +44,12 @@ const SOURCES: readonly HeadlineSource[] = [
     table: cold,
     rivals: { distcc: 'distcc `-j6`' },
   },
-  { work: 'curl from scratch on the simulated desk', suite: 'desk-curl', table: cold, rivals: { plain: 'plain make' } },
+  {
+    work: 'curl from scratch on the simulated desk, with `--compatible`',
+    suite: 'desk-curl',
+    table: cold,
+    rivals: { plain: 'plain make' },
+  },
   { work: 'Linux’s tinyconfig from the cache', suite: 'linux', table: clean, rivals: { ccache: 'ccache' } },
   {
     work: 'curl from the cache, with `--cache-commands`',
