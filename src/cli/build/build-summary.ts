@@ -11,7 +11,7 @@ import { isUnreachedList } from '../../status/unreached.ts'
 import { type BuildChecks, isBuildChecks } from '../../status/verification.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { compatibleLines } from '../cc/compatible-lines.ts'
-import { preloadedLibraryLine } from '../cc/preloaded-library.ts'
+import { seenLibraryLine } from '../cc/preloaded-library.ts'
 import { thinLtoLines } from '../cc/thin-lto-hint.ts'
 import { faultyNotice } from '../faulty-notice.ts'
 import { lostDuringBuild } from '../lost-notices.ts'
@@ -104,7 +104,8 @@ export async function printSummary(
   const bypassed = isEmpty && searched ? await whyBypassed(ask, build, counts, searched) : undefined
   if (counts === undefined) report(NODE_STOPPED)
   else report(bypassed ?? summaryLine(counts, ms))
-  const preloaded = searched && counts?.localReasons['environment'] ? preloadedLibraryLine(searched) : undefined
+  const mayPreload = searched !== undefined && counts?.localReasons['environment']
+  const preloaded = mayPreload ? await seenLibraryLine(ask, build, searched) : undefined
   if (preloaded !== undefined) report(preloaded)
   const sharing = counts?.sharing && currentAdvice(counts.sharing)
   if (sharing?.isTemporary) report(`the same files were already compiled in other directories. ${sharing.remedy}`)

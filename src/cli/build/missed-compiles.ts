@@ -1,7 +1,7 @@
 import { globSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { ifThere } from '../../base/files/if-there.ts'
-import { preloadedLibraryLine } from '../cc/preloaded-library.ts'
+import { unseenLibraryLine } from '../cc/preloaded-library.ts'
 import type { RoutedBuild } from '../wrappers/build-environment.ts'
 import { buildFolders } from '../wrappers/cmake-launcher.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
@@ -33,7 +33,7 @@ export function missedCompiles(build: MissedCompilesInit): string | undefined {
     if (isBehindOtherCache(object, folder, build)) return undefined
     const { compiler, remedy, hasOtherCache } = readSetup(folder)
     if (hasOtherCache || (compiler !== undefined && OTHER_CACHE.test(realName(compiler)))) return undefined
-    const preloaded = preloadedLibraryLine(build)
+    const preloaded = unseenLibraryLine(build)
     if (preloaded !== undefined) return preloaded
     return !catchesPaths && compiler !== undefined && isAbsolute(compiler) && isCompilerName(realName(compiler))
       ? `this build calls ${compiler} by absolute path, so no compiles went to the mesh; ${remedy}`

@@ -1,36 +1,64 @@
+import { existsSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { printable } from '../../base/data/printable.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import { PRELOAD_VARIABLE } from '../../base/launcher/launcher-constants.ts'
 import { baseName } from '../../base/paths/file-name.ts'
-import { refusedPreload } from '../../tools/cc/calls/refused-environment.ts'
+import { isJobList } from '../../status/job-listing.ts'
+import { PRELOADED_LIBRARY, refusedPreload } from '../../tools/cc/calls/refused-environment.ts'
+import type { AskAgent } from '../agent-client.ts'
 import { SUMMARY_ADVICE } from '../build/summary-advice.ts'
 import type { BuildCommand } from '../wrappers/build-environment.ts'
 
-/** The summary's line for a build whose compiles stay local because of another program's preloaded library. */
-export function preloadedLibraryLine(
-  { words, env }: BuildCommand,
+/** A library that is preloaded into one compile is usually preloaded into all, so the last few show it. */
+const JOBS_SEARCHED = 200
+const BEAR_LIBRARY = 'libexec.so'
+
+/** The summary's line for a build whose compiles have stayed local because of another program's preloaded library. */
+export async function seenLibraryLine(
+  ask: AskAgent,
+  build: string,
+  { env }: Pick<BuildCommand, 'env'>,
+): Promise<string | undefined> {
+  const jobs = (await ask('jobs', isJobList, { last: JOBS_SEARCHED }).catch(() => undefined)) ?? []
+  const [seen] = jobs.flatMap((job) => (job.build === build && PRELOADED_LIBRARY.exec(job.cause ?? '')?.[1]) || [])
+  return lineAbout('this build', seen ?? inheritedLibrary(env))
+}
+
+interface UnseenBuild extends BuildCommand {
+  readonly cwd: string
+  /** In milliseconds since 1970. */
+  readonly begunAt: number
+}
+
+/** The same for a build whose compiles did not reach the node. Bear replaces our library with its own, which has that effect. */
+export function unseenLibraryLine(
+  build: UnseenBuild,
   platform: NodeJS.Platform = process.platform,
 ): string | undefined {
-  const preloading = platform === 'linux' && !words.includes('--force-wrapper') ? programIn(words) : undefined
-  const inherited = env['LD_PRELOAD']?.replace(env[PRELOAD_VARIABLE] ?? '', '')
-  const library = preloading?.preloads ?? refusedPreload(inherited)
+  const { words, env } = build
+  if (platform === 'linux' && !words.includes('--force-wrapper')) {
+    if (baseName(words[0] ?? '') === 'bear') return lineAbout('Bear', BEAR_LIBRARY)
+    if (hasRecordedCompiles(build)) return lineAbout('this build seems to use Bear. Bear', BEAR_LIBRARY)
+  }
+  return lineAbout('this build', inheritedLibrary(env))
+}
+
+/** Bear leaves its file also if a script has started it. CMake, Meson and hgbuild itself write the same one. */
+function hasRecordedCompiles({ env, cwd, begunAt }: UnseenBuild): boolean {
+  if (env['HG_COMPILE_COMMANDS'] || ['CMakeCache.txt', 'build.ninja'].some((name) => existsSync(join(cwd, name))))
+    return false
+  const file = ifThere(() => statSync(join(cwd, 'compile_commands.json')))
+  return file !== undefined && file.mtimeMs >= begunAt
+}
+
+function inheritedLibrary(env: BuildCommand['env']): string | undefined {
+  return refusedPreload(env['LD_PRELOAD']?.replace(env[PRELOAD_VARIABLE] ?? '', ''))
+}
+
+function lineAbout(subject: string, library: string | undefined): string | undefined {
   if (library === undefined) return undefined
-  const cause = `${preloading?.name ?? 'this build'} preloads ${baseName(library)}, which keeps compiles from the mesh and the cache`
-  return preloading?.advice === undefined ? cause : `${cause}; ${preloading.advice}`
-}
-
-interface PreloadingProgram {
-  readonly name: string
-  readonly commands: readonly string[]
-  readonly preloads: string
-  readonly advice?: string
-}
-
-/** Programs that set LD_PRELOAD for the build that they start, so that hgbuild does not see it. */
-const PROGRAMS: readonly PreloadingProgram[] = [
-  { name: 'Bear', commands: ['bear'], preloads: 'libexec.so', advice: SUMMARY_ADVICE['replace-bear'] },
-  { name: 'Portage’s sandbox', commands: ['emerge', 'ebuild', 'sandbox'], preloads: 'libsandbox.so' },
-]
-
-/** Later words may be targets of the same name. */
-function programIn([program = '']: readonly string[]): PreloadingProgram | undefined {
-  return PROGRAMS.find(({ commands }) => commands.includes(baseName(program)))
+  const name = baseName(library)
+  const cause = `${subject} preloads ${printable(name)}, which keeps compiles from the mesh and the cache`
+  return name === BEAR_LIBRARY ? `${cause}; ${SUMMARY_ADVICE['replace-bear']}` : cause
 }

@@ -50,14 +50,14 @@ export const BUILD_ROWS: readonly Row[] = [
     gain: /1 compile: 1 on pc/,
     skip: programsMissing('cmake'),
   }),
-  row(
-    'summary/replace-bear',
-    'hgbuild bear -- make -s a.o',
-    'rm a.o *.json; hgbuild --compile-commands compile_commands.json make -s a.o; cat *.json',
-    {
-      gain: /1 compile: 1 on pc.*"file": ".*a\.c"/s,
-      skip: programsMissing('bear'),
-    },
+  ...['bear -- make -s a.o', `sh -c 'bear -- make -s a.o'`, `nice bear -- make -s a.o CC='hgbuild gcc'`].map(
+    (command) =>
+      row(
+        'summary/replace-bear',
+        `hgbuild ${command}`,
+        'rm a.o *.json; hgbuild --compile-commands compile_commands.json make -s a.o; cat *.json',
+        { gain: /1 compile: 1 on pc.*"file": ".*a\.c"/s, skip: programsMissing('bear') },
+      ),
   ),
   row(
     'summary/share-cache',

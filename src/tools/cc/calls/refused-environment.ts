@@ -60,16 +60,23 @@ export function isRefusedEnvironment(env: ReadonlyMap<string, string>): boolean 
   return refusedVariable(env) !== undefined
 }
 
-/** The name of a variable that forces every compile to run locally, if any. */
+/** The library in a cause that `refusedVariable` has given, as in `LD_PRELOAD (libsandbox.so)`. */
+export const PRELOADED_LIBRARY = new RegExp(`^(?:${PRELOADS.join('|')}) \\((.*)\\)$`, 's')
+
+/** The name of a variable that forces every compile to run locally, if any. A preloaded library is named too. */
 export function refusedVariable(env: ReadonlyMap<string, string>): string | undefined {
   if (choosesXcode(env)) return 'TOOLCHAINS'
   // Compilers copy PWD into debug info verbatim, including `.` and `..`, if it names their working directory.
   if (hasDotParts(env.get('PWD') ?? '')) return 'PWD'
-  return (
-    REFUSED_VARIABLES.find((name) => env.has(name)) ??
-    PRELOADS.find((name) => refusedPreload(env.get(name)) !== undefined) ??
-    oversizedVariable(env)
-  )
+  return REFUSED_VARIABLES.find((name) => env.has(name)) ?? preloadingVariable(env) ?? oversizedVariable(env)
+}
+
+function preloadingVariable(env: ReadonlyMap<string, string>): string | undefined {
+  for (const name of PRELOADS) {
+    const library = refusedPreload(env.get(name))
+    if (library !== undefined) return `${name} (${baseName(library)})`
+  }
+  return undefined
 }
 
 /** Whether a link starts another linker than its driver names. `mold -run` preloads a library that starts this one. */

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { after, suite, test } from 'node:test'
 import { PRELOAD_VARIABLE } from '../../../../src/base/launcher/launcher-constants.ts'
 import { missedCompiles } from '../../../../src/cli/build/missed-compiles.ts'
-import { preloadedLibraryLine } from '../../../../src/cli/cc/preloaded-library.ts'
+import { unseenLibraryLine } from '../../../../src/cli/cc/preloaded-library.ts'
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'hg-missed-')))
 after(() => rmSync(scratch, { recursive: true }))
@@ -77,10 +77,12 @@ suite('a build that made objects past the mesh', () => {
 })
 
 test('a library that another program preloads is named, but not ours or a harmless one', () => {
-  const line = (command: string, LD_PRELOAD?: string) =>
-    preloadedLibraryLine({ words: command.split(' '), env: { LD_PRELOAD, [PRELOAD_VARIABLE]: '/x/ours.so' } }, 'linux')
-  assert.match(line('/usr/bin/emerge zlib') ?? '', /^Portage’s sandbox preloads libsandbox\.so, [^;]+$/)
-  assert.match(line('make', '/usr/lib/libsandbox.so:/x/ours.so') ?? '', /^this build preloads libsandbox\.so, /)
-  assert.equal(line('make sandbox', 'libfakeroot.so:/x/ours.so'), undefined)
+  const line = (command: string, LD_PRELOAD?: string) => {
+    const env = { LD_PRELOAD, [PRELOAD_VARIABLE]: '/x/ours.so' }
+    return unseenLibraryLine({ words: command.split(' '), env, cwd: import.meta.dirname, begunAt: 1 }, 'linux')
+  }
+  assert.match(line('/usr/bin/bear -- make') ?? '', /^Bear preloads libexec\.so, .*--compile-commands/)
+  assert.match(line('make', '/usr/lib/libsandbox.so:/x/ours.so') ?? '', /^this build preloads libsandbox\.so, [^;]+$/)
+  assert.equal(line('make bear', 'libfakeroot.so:/x/ours.so'), undefined)
   assert.equal(line('bear --force-wrapper -- make'), undefined)
 })
