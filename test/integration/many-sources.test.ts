@@ -49,6 +49,13 @@ suite('a call with many sources', { skip: programsMissing('gcc') }, () => {
     assert.deepEqual(await placesOf(at, argv, plain), { cache: 130 })
   })
 
+  test('names the limit if it has too many', async () => {
+    const names = Array.from({ length: 1025 }, (_, at) => `empty${at}.c`)
+    const at = project(Object.fromEntries(names.map((name) => [name, ''])))
+    const { job } = await at.ours(['gcc', '-c', ...names])
+    assert.deepEqual([job?.reason, job?.cause], ['several-sources', 'more than 1024 sources'])
+  })
+
   test('ends like the plain call if an early object cannot be written', async () => {
     // An error is confirmed locally, so the launcher is asked to start a compiler after the failed write.
     const at = project({ 's35.c': 'int broken(\n' })

@@ -1,4 +1,4 @@
-import { LAUNCHER_FILES_MAX, LAUNCHER_TEMPORARIES_MAX } from '../../../base/limits/limits.ts'
+import { LAUNCHER_FILES_MAX } from '../../../base/limits/limits.ts'
 import type { RunPart, Split } from '../../../contract/tool.ts'
 import { BufferedLauncher, type BufferedResult, replay } from '../../../execution/calls/buffered-launcher.ts'
 import type { Call, LauncherCall } from '../../../execution/calls/call.ts'
@@ -19,7 +19,6 @@ export function splitCompiles(
   call: Call,
   { compiles, headers, link }: SeparateCalls,
 ): Split | undefined {
-  if (compiles.length > LAUNCHER_TEMPORARIES_MAX) return undefined
   const parts = compiles.map((args) => ({ args }))
   if (headers !== undefined) return { logsParts: true, serve: compilesThenRest(components, parts, headers) }
   if (link === undefined) return { logsParts: true, serve: onlyCompiles(parts) }

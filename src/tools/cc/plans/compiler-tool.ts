@@ -1,5 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
-import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { LAUNCHER_TEMPORARIES_MAX, PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { AheadPlan, Planned, Tool, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import { leaveToCompiler } from '../../../execution/planning/delivery.ts'
@@ -133,6 +133,8 @@ async function planListed(components: CcComponents, call: Call, toolchain: Toolc
   const usesCache = call.options.cache || call.options.recache
   if (usesCache && lists !== undefined) return planDependencyLists(components, call, invocation, lists, toolchain)
   const mayGain = usesCache || localOnly?.modules?.kind === 'scan' // A module scan can also go to a peer.
+  if (separate !== undefined && separate.compiles.length > LAUNCHER_TEMPORARIES_MAX)
+    return untouched(call, { ...invocation, cause: `more than ${LAUNCHER_TEMPORARIES_MAX} sources` })
   if (!mayGain || localOnly === undefined)
     return { ...untouched(call, invocation), split: separate && splitCompiles(components, call, separate) }
   return (localOnly.mode === 'precompile' ? planPrecompiledHeader : planLocalOnly)(
