@@ -280,6 +280,9 @@ export const LOCAL_CAUSES = {
   memory: 'the other machines have too little memory',
 } as const
 
+/** Why peers decline a source in a system directory, which cannot be sent to them. */
+export const INSTALLED_SOURCE = 'they may lack its installed source'
+
 /** The causes that are counted apart, because the words of their reason would mislead. The codes appear in `--json`. */
 export const COUNTED_CAUSES = {
   'too-short': {
@@ -310,7 +313,7 @@ export const COUNTED_CAUSES = {
     why: 'it could not be sent',
     brief: 'too little memory elsewhere',
     counted: 'too large for the memory of other machines',
-    remedy: 'No action needed, unless it happens often: then close programs there, or add a machine with more memory.',
+    remedy: 'If this happens often, close programs there, or add a machine with more memory.',
   },
   'peers-silent': {
     reason: 'no-peers',

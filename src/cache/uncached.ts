@@ -14,6 +14,7 @@ export type UncachedReason =
   | UncacheableReason
   | Doubt['cause']
   | 'untouched'
+  | 'other-command'
   | 'cache-off'
   | 'inputs-unknown'
   | 'unlisted-input'

@@ -29,7 +29,7 @@ export const MISSES: { readonly [Code in MissReason['code']]: ReasonText } = {
   'compiler-changed': {
     brief: 'compiler changed',
     why: 'the compiler has changed',
-    remedy: 'This is expected after an upgrade. Otherwise, use the same compiler for every build.',
+    remedy: 'This is expected after an upgrade. Otherwise, call the same compiler by the same name in every build.',
   },
   'arguments-changed': {
     brief: 'options changed',
@@ -178,7 +178,10 @@ export function missOfJob(
 /** Why a job ran locally, missed the cache and is not shared. If one remedy is an action, no other says that none is needed. */
 export function reasonsOfJob(job: LastCall) {
   const { reason, cause, subject, sharing, miss } = job
-  const local = reason === null ? undefined : localReason(reason, cause, parseSubject(subject).tool)
+  const why = reason === null ? undefined : localReason(reason, cause, parseSubject(subject).tool)
+  // The remedy for another language is `--cache-commands`, which this build already has.
+  const isFollowed = reason === 'unknown-language' && job.uncached?.reason === 'other-command'
+  const local = why && isFollowed ? { ...why, remedy: NO_ACTION } : why
   const general = missOfJob(job)
   const missed =
     general && sharing && miss === 'other-directory' && !hasFailed(job) ? { ...general, remedy: '' } : general

@@ -10,6 +10,10 @@ const NEXT_TIME = 'No action needed, unless that happens in every build.'
 /** Each `why` is followed by its cause. */
 export const UNCACHED: Readonly<Record<UncachedReason, Explained>> = {
   untouched: { why: 'it runs exactly as typed, without the cache', remedy: '' },
+  'other-command': {
+    why: 'it is cached as one of the build’s other commands instead, so this may have been a hit',
+    remedy: 'No action needed: `hg why` without a file lists the commands that were not cached.',
+  },
   'cache-off': { why: 'the build bypassed the cache', remedy: 'Build without `--no-cache` and `--recache`.' },
   'tells-time': { why: 'it uses the time of day', remedy: FIXED_TIME },
   'tells-timestamp': { why: 'it uses `__TIMESTAMP__`', remedy: 'Keep `__TIMESTAMP__` in one small source.' },

@@ -1,14 +1,15 @@
 import type { LocalReason } from '../../action/local-reason.ts'
-import { LOCAL_CAUSES } from '../../action/local-reason.ts'
+import { INSTALLED_SOURCE, LOCAL_CAUSES } from '../../action/local-reason.ts'
 import { pause } from '../../base/async/repeat.ts'
 import { lazy } from '../../base/collections/memoize.ts'
 import { ANNOUNCE_INTERVAL_MS, ATTEMPTS_MAX, PROGRAM_BUSY_PAUSE_MS } from '../../base/limits/limits.ts'
-import type { Declined, Executor, Job } from '../../contract/action.ts'
+import type { Action, Declined, Executor, Job } from '../../contract/action.ts'
 import type { WorkerRefusal } from '../../protocols/compile.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { DispatchJob } from '../../scheduler/placing/dispatcher.ts'
 import { releasedOnSuspension } from '../calls/suspension.ts'
 import type { ExecutorComponents } from './components.ts'
+import { hasInstalledSource } from './peer-refusals.ts'
 
 /** Leases a slot on a peer and has `inner` run the job there. When that peer fails, it tries another. */
 export function retryingExecutor(components: ExecutorComponents, inner: Executor): Executor {
@@ -19,10 +20,12 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
       const { times } = job.call
       const tried = new Set<PeerId>()
       const failures = new Map<PeerId, string>()
-      const declined = (
-        reason: LocalReason,
-        cause = reason === 'peers-busy' ? (LOCAL_CAUSES.refused as string) : undefined,
-      ): Declined => ({ kind: 'declined', reason, failures, ...(cause && { cause }) })
+      const declined = (reason: LocalReason, cause = likelyCause(reason, job.action)): Declined => ({
+        kind: 'declined',
+        reason,
+        failures,
+        ...(cause && { cause }),
+      })
       /** Peers that have answered are not reported as lost. Other jobs than a build's are retried by their owners. */
       const unanswered = (): Declined => {
         const isCall = policy.priority === 'build' && policy.where === 'any'
@@ -78,6 +81,12 @@ export function retryingExecutor(components: ExecutorComponents, inner: Executor
       return unanswered()
     },
   }
+}
+
+function likelyCause(reason: LocalReason, action: Action): string | undefined {
+  if (reason === 'peers-busy') return LOCAL_CAUSES.refused
+  const isRefused = reason === 'peers-unable' || reason === 'declined-before'
+  return isRefused && hasInstalledSource(action) ? INSTALLED_SOURCE : undefined
 }
 
 /** Sums up why the peers that were tried gave no result. */

@@ -1,4 +1,4 @@
-import type { LocalReason, ReasonText } from '../../action/local-reason.ts'
+import { INSTALLED_SOURCE, type LocalReason, type ReasonText } from '../../action/local-reason.ts'
 import { isSafeOptions } from '../../base/programs/safe-options.ts'
 
 /** Ends the cause of a compile that any peer could take as an input tree: `--coverage needs the original files`. */
@@ -17,6 +17,7 @@ type Advice = Pick<ReasonText, 'remedy'> & Partial<Pick<ReasonText, 'why'>>
 /** The words for a reason that fit one of its causes. Undefined if the general ones do. */
 export function adviceForCause(reason: LocalReason, cause: string): Advice | undefined {
   if (cause.endsWith(NEEDS_TREE)) return ONLY_PREPROCESSED
+  if (cause === INSTALLED_SOURCE) return NOT_INSTALLED
   const isOption = reason === 'extra-output' || reason === 'unknown-option'
   if (isOption && cause.split(' ').some((arg) => REPORTS_COSTS.test(arg))) return COST_REPORT
   const found = Object.values(CAUSE_ADVICE).find(
@@ -31,7 +32,7 @@ export function adviceForCause(reason: LocalReason, cause: string): Advice | und
 export function vouchingAdvice(option: string): Advice {
   const line = `safe-options = [${JSON.stringify(option)}]`
   return {
-    remedy: `Linux machines with a mesh key observe such compiles, and distribute them if they can. Elsewhere, if the option reads and writes no further file, add this to config.toml on each machine and restart its node: \`${line}\``,
+    remedy: `Linux machines with a mesh key observe such compiles, and distribute them if they can, except to workers with \`--no-run-unlisted-options\`. Otherwise, if the option reads and writes no further file, add this to config.toml on each machine and restart its node: \`${line}\``,
   }
 }
 
@@ -40,6 +41,12 @@ export const ONLY_PREPROCESSED: Advice = {
   why: 'other machines could only take its preprocessed source',
   remedy:
     'Peers need the same compiler and a full sandbox; run `hg doctor` there. The source’s headers must also be known in advance.',
+}
+
+/** For `INSTALLED_SOURCE`. */
+export const NOT_INSTALLED: Advice = {
+  why: 'the other machines declined it',
+  remedy: 'A source in a system directory is not sent. Install the same version of its package on the other machines.',
 }
 
 /** For an option that matches `REPORTS_COSTS`. */
@@ -130,7 +137,7 @@ export const CAUSE_ADVICE: Readonly<Record<string, CauseAdvice>> = {
   },
   preload: {
     reason: 'environment',
-    causes: /^(?:LD_PRELOAD|LD_AUDIT|DYLD_INSERT_LIBRARIES)$/,
+    causes: /^(?:LD_PRELOAD|LD_AUDIT|DYLD_INSERT_LIBRARIES)\b/,
     why: 'a preloaded library may change what the compiler sees',
     remedy: 'Unset that variable for compiles that do not need the library.',
   },

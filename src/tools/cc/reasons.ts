@@ -43,7 +43,8 @@ const OWN = {
   'system-folder': {
     why: 'it uses a system directory, which differs between machines (`/usr/lib`, `/etc` …)',
     brief: 'in system directories',
-    remedy: 'Keep the sources and the build elsewhere, for example under your home directory.',
+    remedy:
+      'To distribute it, keep the sources and the build elsewhere. For `npm install -g`, add `--prefix ~/.local`.',
   },
   plugin: {
     why: 'it loads a compiler plugin',

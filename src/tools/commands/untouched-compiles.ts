@@ -17,5 +17,9 @@ export function asCommand(
   const [runner, library] = [join(dirname(launcherPath ?? '/'), 'run-command'), env.get(PRELOAD_VARIABLE)]
   if (library === undefined || !existsSync(runner)) return planned
   const prefix = [runner, library, hello.compiler, hello.calledAs ?? hello.compiler]
-  return { ...planned, runLocally: (local) => local.run({ command: ([, ...args]) => [...prefix, ...args] }) }
+  return {
+    ...planned,
+    ...(planned.isCompile && { uncached: { reason: 'other-command' } }),
+    runLocally: (local) => local.run({ command: ([, ...args]) => [...prefix, ...args] }),
+  }
 }

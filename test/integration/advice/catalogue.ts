@@ -15,7 +15,13 @@ import { OBSTACLES } from '../../../src/status/explanation/machines.ts'
 import { NETWORK_ADVICE } from '../../../src/status/networks.ts'
 import { KEEP_OPTIONS, MISSES, UNCACHED_LINK } from '../../../src/status/reasons.ts'
 import { UNCACHED } from '../../../src/status/uncached-reasons.ts'
-import { CAUSE_ADVICE, COST_REPORT, ONLY_PREPROCESSED, vouchingAdvice } from '../../../src/tools/cc/cause-advice.ts'
+import {
+  CAUSE_ADVICE,
+  COST_REPORT,
+  NOT_INSTALLED,
+  ONLY_PREPROCESSED,
+  vouchingAdvice,
+} from '../../../src/tools/cc/cause-advice.ts'
 import { SHARING_ADVICE } from '../../../src/tools/cc/sharing/remedies.ts'
 import { TOOL_REASONS } from '../../../src/tools/reasons.ts'
 import { OBSERVER_ADVICE } from '../../../src/tools/shared/observed/observer-check.ts'
@@ -53,6 +59,7 @@ const TABLES: Table<Table<string | undefined>> = {
     ...CAUSE_ADVICE,
     'needs-tree': ONLY_PREPROCESSED,
     'cost-report': COST_REPORT,
+    'installed-source': NOT_INSTALLED,
     vouch: vouchingAdvice(ANYTHING),
   }),
   miss: { ...remedies(MISSES), 'same-options': KEEP_OPTIONS },

@@ -1,3 +1,4 @@
+import { SLOW } from '../../lab/slow-tests.ts'
 import { namespacesMissing, programsMissing } from '../../lab/support.ts'
 import { cached, distributed, JOIN, MET, OWN_MESH, type Row, row, TEXT_WORKER } from './row.ts'
 
@@ -5,6 +6,7 @@ const GCC = 'hgbuild gcc -c a.c'
 const CLANG = 'hgbuild clang -c a.c'
 /** Elsewhere, the node replaces `native` by itself. */
 const BITCODE = `${CLANG} -flto`
+const INSTALLED = 'nsenter -m -t $(pid desk) --wd=$PWD hgbuild gcc -c /usr/local/lib/a.c'
 const ANOTHER_AS = `program bin/as 'exec /usr/bin/as "$@"'`
 const LIBRARY = 'gcc -shared -fPIC a.c -o other.so'
 const WITH_SPECS = 'edit; hgbuild $PWD/sdk/bin/gcc -fPIC -c a.c'
@@ -85,6 +87,20 @@ export const LOCAL_ROWS: readonly Row[] = [
     gain: /compiled on pc/,
   }),
   distributed('cc/system-folder', `hgbuild sh -c "cd /etc; gcc -c $PWD/a.c -o $PWD/a.o"`, GCC),
+  // The first compile is declined, and the second is not offered any more.
+  row(
+    'cause/installed-source',
+    `${INSTALLED} -DRUN=1; hg why a.c | grep 'same version' && ${INSTALLED} -DRUN=2 && hg why a.c`,
+    `${INSTALLED} -DRUN=$RANDOM; hg why a.c`,
+    {
+      ...OWN_MESH,
+      setUp: `mkdir package; mv a.c package; chmod -R a+rX package
+        program install 'mount --bind package /usr/local/lib; exec "$@"'; start pc; UNDER='unshare -m ./install' ${JOIN}`,
+      follow: `UNDER='unshare -m ./install' restart pc`,
+      gain: /a\.c was compiled on pc/,
+      skip: SLOW || namespacesMissing(),
+    },
+  ),
   distributed('local/input-too-large', `${GCC} @more`, undefined, {
     setUp: 'seq -f -Wno-%0100g 25000 > more',
     follow: 'echo -w > more',
@@ -114,6 +130,16 @@ export const LOCAL_ROWS: readonly Row[] = [
     ...TEXT_WORKER,
     setUp: `${TEXT_WORKER.setUp}; echo '#pragma GCC optimize "O2"' >> a.c`,
   }),
+  row(
+    'cc/unknown-language',
+    'hgbuild make -s; hg why a.f90',
+    'for _ in 1 2 3; do rm a.o; sleep 1.1; hgbuild --cache-commands make -s; done; hg why a.f90',
+    {
+      setUp: `seq -f 'subroutine a%g; end' 200 > a.f90; printf 'all:\\n\\tgcc -c a.f90\\n' > Makefile`,
+      gain: /1 cached.*one of the build’s other commands/s,
+      skip: programsMissing('gfortran'),
+    },
+  ),
   distributed('cause/needs-tree', `${GCC} --coverage`, undefined, TEXT_WORKER),
   row(
     'cc/unknown-language',

@@ -10,7 +10,8 @@ const IN_CONTAINER = ['/.dockerenv', '/run/.containerenv'].some(existsSync)
 const MERCURIAL = `program mercurial/hg 'echo Mercurial'`
 const SHIPPED = { ...OWN_MESH, gain: /a\.c was compiled on pc/ }
 const WATCHES = '/proc/sys/user/max_inotify_watches'
-const available = (mib: number) => `printf 'MemTotal: 4194304 kB\\nMemAvailable: ${mib * 1024} kB\\n' > meminfo`
+const available = (mib: number, totalMib = 4096) =>
+  `printf 'MemTotal: ${totalMib * 1024} kB\\nMemAvailable: ${mib * 1024} kB\\n' > meminfo`
 const whileStopped = (node: string, script: string) =>
   `stopped=$(pid ${node}); kill -STOP $stopped; ${script}; kill -CONT $stopped`
 
@@ -64,6 +65,17 @@ export const MACHINE_ROWS: readonly Row[] = [
     follow: available(3000),
     settles: true,
     skip: labMissing(),
+  }),
+  // The first compile teaches the node that a.c needs more than the 520 MiB that the worker then has.
+  distributed('local/no-memory', GCC, GCC, {
+    ...OWN_MESH,
+    setUp: `${available(1000, 1024)}; program limited 'mount --bind meminfo /proc/meminfo; exec "$@"'
+      UNDER='unshare -m ./limited' start pc; ${JOIN}; ${MET}; seq -f '%.0f,' 4000000 > numbers
+      echo -e 'int large[] = {\\n#include "numbers"\\n};' > large.h
+      until hgbuild -v --no-cache gcc -c a.c 2>&1 | grep remote; do sleep 0.2; done; ${GCC} -include large.h
+      ${available(520, 1024)}; until hg peers --json | grep '"freeMemoryBytes":${520 * 1024 ** 2}\\b'; do sleep 0.2; done`,
+    follow: available(3000),
+    skip: SLOW || labMissing(),
   }),
   // A user namespace has its own copy of that limit, so the machine's stays as it is.
   cured('doctor/raise-watches', 'saved files', `edit; hgbuild make -s a.o 2>/dev/null; ${DOCTOR}`, undefined, {

@@ -1,6 +1,6 @@
 /** Texts that ask nothing of the user, or only say where to read more. */
 export const ASKS_NOTHING =
-  /^(?:No action needed|nothing is needed|The next build will|The same call will|they are replaced|this node will|until that changes|the node accepts none|See (?:docs\/|“|what it printed)|Only slow links)/
+  /^(?:No action needed(?:[.:]|, unless that happens in every build\.$)|nothing is needed|The next build will|The same call will|they are replaced|this node will|until that changes|the node accepts none|See (?:docs\/|“|what it printed)|Only slow links)/
 
 /** Advice that only another operating system, or another kind of container or kernel, can show. */
 export const NEEDS_ANOTHER_PLATFORM: readonly string[] = [

@@ -31,8 +31,9 @@ test('no option is blamed for a source in another language', () => {
 
 test('a variable is named without its value', () => {
   const long = 'x'.repeat(COMPILE_ARGUMENTS_MAX_BYTES + 1)
-  const variables = { COMPILER_PATH: '/x', LD_PRELOAD: 'libfaketime.so', PWD: '/w/.', SDKROOT: '/x', CPATH: long }
+  const variables = { COMPILER_PATH: '/x', PWD: '/w/.', SDKROOT: '/x', CPATH: long }
   for (const [name, value] of Object.entries(variables)) assert.equal(causeOf('-c a.c', { [name]: value }), name)
+  assert.equal(causeOf('-c a.c', { LD_PRELOAD: 'libfakeroot.so:/x/libfaketime.so' }), 'LD_PRELOAD (libfaketime.so)')
 })
 
 /** What `hg why` says of a call that stays local, or would if peers took no input trees. */
@@ -59,7 +60,7 @@ test('the advice fits the option', () => {
     ['-fembed-bitcode', /: -fembed-bitcode\. Build without that option/],
     ['@absent', /: @absent\. Check that the file exists/],
     ['@absent --rsp-quoting=windows', /: --rsp-quoting=windows\. Write the arguments/],
-    ['-o /sys/a.o', /: \/sys\/a.o\. Keep the sources/],
+    ['-o /sys/a.o', /: \/sys\/a.o\. To distribute it, keep the sources/],
   ]
   for (const [option, advice] of expected) {
     assert.match(explained(`${option} -c a.c`), advice)
@@ -69,7 +70,10 @@ test('the advice fits the option', () => {
 
 test('the advice fits the variable', () => {
   assert.match(explained('-c a.c', { PWD: '/w/.' }), /working directory.*: PWD\. Set PWD/)
-  assert.match(explained('-c a.c', { LD_PRELOAD: 'libfaketime.so' }), /preloaded library.*: LD_PRELOAD\./)
+  assert.match(
+    explained('-c a.c', { LD_PRELOAD: 'libfaketime.so' }),
+    /preloaded library.*: LD_PRELOAD \(libfaketime\.so\)\./,
+  )
   assert.match(explained('-c a.c', { COMPILER_PATH: '/x' }), /: COMPILER_PATH\. Unset that variable/)
   assert.match(localReason('environment', 'CPATH', 'cc')?.why ?? '', /too long to send: CPATH$/)
 })
