@@ -176,7 +176,7 @@ describe("the README's results", () => {
     const curl = fromScratch('desk-curl', [row('plain', [495, 495]), row('icecc', [40]), row('hybridgrid', [297, 297])])
     assert.equal(
       withHeadline(`Before\n\n${header}|old|1|2|3|\n\nAfter\n`, [curl]),
-      `Before\n\n${header}|curl from scratch on the simulated desk|297 s|plain make, 495 s|0.60|2|\n\nAfter\n`,
+      `Before\n\n${header}|curl from scratch on the simulated desk, with \`--compatible\`|297 s|plain make, 495 s|0.60|2|\n\nAfter\n`,
     )
   })
 
