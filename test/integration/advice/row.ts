@@ -40,6 +40,15 @@ unseen() { # Makes a program that starts another one where hgbuild cannot see it
 package() { # Copies the installed package.
   _from=$(dirname $(command -v hg))/..; mkdir "$1"; cp -a $_from/{bin,dist,package.json} "$1"; ln -s $_from/node_modules "$1"
 }
+steps() { # Prints a C++ source whose compile evaluates this many loops.
+  echo 'constexpr long f(long s) { for (int i = 0; i < 100000; i++) s ^= i; return s; }'
+  seq -f "static_assert(f(1$RANDOM%g) >= 0);" $1
+}
+slow() { # Writes sources that each take g++ the given milliseconds of CPU time, however fast this machine is.
+  _ms=$({ TIMEFORMAT=%3U; time steps 5 | g++ -xc++ -fsyntax-only -; } 2>&1 | tr -cd 0-9)
+  _count=$((5 * $1 / 10#$_ms + 1)); shift
+  for _file; do steps $_count > $_file; done
+}
 edit() { echo "int v$(od -An -N4 -tx4 /dev/urandom | tr -d ' ');" >> \${1:-a.c}; }
 `
 

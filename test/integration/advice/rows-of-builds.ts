@@ -14,18 +14,15 @@ const COMMAND_HIT = /1 other command \(1 cached\)/
 const WORK = "awk 'BEGIN { for (i = 0; i < 3e6; i++) sum += i }'"
 const command = (recipe: string) => makefile('out:', `\t${WORK}; ${recipe}`)
 
-/** Each takes the compiler half a second or more. */
-const SLOW_SOURCES = `for n in $(seq 8); do
-  echo "constexpr long f() { long s = $RANDOM; for (int i = 0; i < 150; i++) for (int j = 0; j < 1000; j++) s ^= j; return s; }
-    constexpr long c = f(); long s$n = c;" > s$n.cc
-done
-${makefile('all: $(patsubst %.cc,%.o,$(wildcard s*.cc))')}`
+const slowSources = (count: number, ms: number) =>
+  `slow ${ms} s{1..${count}}.cc\n${makefile('all: $(patsubst %.cc,%.o,$(wildcard s*.cc))')}`
+const SLOW_SOURCES = slowSources(8, 300)
 const ONE_CORE = availableParallelism() < 2 && 'needs two cores'
 const UNSEEN_MAKE = 'unseen build /usr/bin/make'
 const ADVISED_JOBS = `hg why | grep -o '\`-j[0-9]*' | tr -d '\`' > jobs`
 /** Such advice depends on the times of a build's steps, which other tests would distort. */
 const TIMED = { skip: SLOW }
-const MANY_SOURCES = SLOW_SOURCES.replace('seq 8', 'seq 12').replace('i < 150', 'i < 1500')
+const MANY_SOURCES = slowSources(12, 1000)
 const MANY_JOBS = explained('--no-cache make -sB -j12')
 const ON_SMALL_WORKER = {
   ...OWN_MESH,
@@ -120,8 +117,8 @@ export const BUILD_ROWS: readonly Row[] = [
   ),
   row('change/split-source', explained('make -s -j4'), explained('--recache make -sB -j4'), {
     ...TIMED,
-    setUp: `${SLOW_SOURCES.replace('seq 8', 'seq 4')}sed -i 's/i < 150/i < 1/' s[234].cc; sed -i 's/i < 150/i < 900/' s1.cc`,
-    follow: `sed -i 's/i < 900/i < 225/' s1.cc; for n in 2 3 4; do sed s/s1/s$n/ s1.cc > s$n.cc; done`,
+    setUp: `${slowSources(4, 1)}slow 2000 s1.cc`,
+    follow: 'slow 500 s{1..4}.cc',
     gain: /4 compiles/,
   }),
   row('change/parallel-links', explained('make -sB'), explained('make -sB -j4'), {
@@ -135,7 +132,7 @@ export const BUILD_ROWS: readonly Row[] = [
     'unset HG_AHEAD; hgbuild --all-cores --recache make -sB',
     {
       hasOwnNodes: true,
-      setUp: `unset HG_AHEAD; start desk; ${SLOW_SOURCES.replace('seq 8', 'seq 30').replace('i < 150', 'i < 900')}`,
+      setUp: `unset HG_AHEAD; start desk; ${slowSources(30, 600)}`,
       gain: /\d+ started early/,
       skip: SLOW || ONE_CORE,
     },
@@ -146,7 +143,7 @@ export const BUILD_ROWS: readonly Row[] = [
     explained('make -sB -j6 CPPFLAGS=-DN=3'),
     {
       ...TIMED,
-      setUp: SLOW_SOURCES.replace('i < 150', 'i < 900'),
+      setUp: slowSources(8, 600),
       gain: /8 compiles: 8 cached/,
     },
   ),

@@ -49,6 +49,7 @@ const inBucket = (name: string) => `export AWS_ENDPOINT_URL=http://127.0.0.1:$KE
 /** As the next CI job would. */
 const nextJob = (bucket: string, settings = '') =>
   `${inBucket(bucket)} ${settings}; hg node stop; rm -rf $HG_HOME/cache; hgbuild make -sB a.o; hg cache flush; hg doctor`
+const UNTIL_NOTICED = `for _ in $(seq 30); do hg doctor | grep -A1 'too slowly' && break; sleep 0.5; done`
 const COLLEAGUE = `${inBucket('near')}; home pc; on pc hgbuild make -s a.o; on pc hg cache flush`
 const FROM_BUCKET = { hasOwnNodes: true, setUp: COLLEAGUE, gain: /1 cached/, skip: SLOW }
 const SLOW_LOGIN = `program login 'sleep 12; echo "{\\"Version\\": 1, \\"AccessKeyId\\": \\"a\\", \\"SecretAccessKey\\": \\"b\\"}"'
@@ -85,7 +86,8 @@ export const STORAGE_ROWS: readonly Row[] = [
     follow: `${inBucket('full')}; curl -sS --noproxy '*' -X PUT "$AWS_ENDPOINT_URL/full?lifecycle"`,
     skip: SLOW || programsMissing('curl'),
   }),
-  row('storage/slow', nextJob('distant'), nextJob('near'), FROM_BUCKET),
+  // The download outlasts the build, and only its end shows that the storage is slow.
+  row('storage/slow', `${nextJob('distant')}; ${UNTIL_NOTICED}`, nextJob('near'), FROM_BUCKET),
   row('storage/other-key', nextJob('near'), `${nextJob('near/desk')}; ${nextJob('near/desk')}`, {
     ...FROM_BUCKET,
     setUp: `key desk 1; key pc 2; ${COLLEAGUE}`,
