@@ -10,7 +10,7 @@ import { eventually, NotYet } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { launchNode, peersOf, statsOf } from '../lab/mesh.ts'
-import { flushNodes } from '../lab/nodes.ts'
+import { flushNodes, nodesReady } from '../lab/nodes.ts'
 import { IDLE_CORES, macMissing } from '../lab/simulated-mac.ts'
 import { SLOW } from '../lab/slow-tests.ts'
 
@@ -38,6 +38,7 @@ suite('a simulated Mac beside another Mac and a Linux node with clang 19', { ski
     for (const number of [LINUX, OTHER_MAC]) launchNode(lab.host(number))
     node = launchNode(mac)
     for (const number of [LINUX, OTHER_MAC]) await compilerSeen(mac, lab.host(number).name, 'clang 19', PATIENCE_MS)
+    await nodesReady(mac.home, lab.host(OTHER_MAC).home)
   })
   after(() => lab.destroy())
 

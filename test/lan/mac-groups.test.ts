@@ -6,6 +6,7 @@ import { describeResult } from '../lab/command.ts'
 import { compilerSeen } from '../lab/compiler-seen.ts'
 import { createLab } from '../lab/lab.ts'
 import { launchNode, statsOf } from '../lab/mesh.ts'
+import { nodesReady } from '../lab/nodes.ts'
 import { macMissing } from '../lab/simulated-mac.ts'
 import { SLOW } from '../lab/slow-tests.ts'
 
@@ -19,6 +20,8 @@ test('a Mac preprocesses in groups for another Mac, and gets the files of a plai
   for (const host of lab.hosts) launchNode(host)
   const mac = lab.host(1)
   await compilerSeen(mac, lab.host(2).name, 'clang 19', PATIENCE_MS)
+  // That may be another clang than the one behind `cc`.
+  await nodesReady(mac.home, lab.host(2).home)
   const objects = Array.from({ length: 30 }, (_, at) => {
     const headers = ['stdio.h', 'stdlib.h', 'pthread.h', 'sys/socket.h'].map((name) => `#include <${name}>\n`)
     writeFileSync(join(mac.folder, `s${at}.c`), `${headers.join('')}int s${at}(void) { return puts(__FILE__); }\n`)

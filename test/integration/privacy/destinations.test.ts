@@ -103,6 +103,7 @@ test('each way of sending obeys each way of forbidding it', async (t) => {
 
   const MESH = ['compile', 'guess', 'lto', 'replica']
   const ALL = [...MESH, 'lookup', 'upload', 'export']
+  const LATE_MARKER = 'a marker after the build'
   const otherKey = { HG_MESH_KEY: '../two.key' }
   const readOnly = { HG_CACHE_REMOTE_MODE: 'read-only' }
   const table: readonly (readonly [what: string, Variables, script: string, forbidden: readonly string[]])[] = [
@@ -116,7 +117,7 @@ test('each way of sending obeys each way of forbidding it', async (t) => {
     ['another bucket', storage.variables('other', 'job'), 'make', ['lookup', 'upload']],
     ['the read-only mode, which a script clears', readOnly, 'unset HG_CACHE_REMOTE_MODE; make', ['upload']],
     ['a misspelt mode', { HG_CACHE_REMOTE_MODE: 'readonly' }, 'make', ['lookup', 'upload']],
-    ['a marker after the build', {}, `make; touch ${MARKER_NAME}`, ['export']],
+    [LATE_MARKER, {}, 'make', ['export']],
   ]
   for (const [what, variables, script, forbidden] of table) {
     await t.test(`${what} forbids ${forbidden.join(', ') || 'nothing'}`, async () => {
@@ -127,6 +128,10 @@ test('each way of sending obeys each way of forbidding it', async (t) => {
       write('paused')
       const resumed = eventually('a guess starts', WAIT_MS, hasGuessed).finally(() => rmSync(join(cwd, 'paused')))
       await Promise.all([build(script), resumed])
+      if (what === LATE_MARKER) {
+        await flushNodes(home, worker) // The marker would also stop the replicas and uploads that are still waiting.
+        write(MARKER_NAME)
+      }
       const after = await counts()
       assert.deepEqual(
         ALL.filter((way) => after[way] !== before[way]),
