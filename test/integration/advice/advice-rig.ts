@@ -28,6 +28,8 @@ export class AdviceRig {
   /** Commands that run another one with fewer rights. */
   readonly #prefixes = {
     NO_NAMESPACES: refusing(this.#folder, ['unshare', 'setns', 'mount']).join(' '),
+    // Other tests would starve a worker of low priority, and its compiles would then distort the times of a build.
+    FULL_PRIORITY: refusing(this.#folder, ['setpriority']).join(' '),
     UNCONFINED: withoutConfinement(this.#folder).join(' '),
   }
 
@@ -36,7 +38,8 @@ export class AdviceRig {
     this.#storage = await startPickyStorage(this.#folder)
     for (const [name, slots] of Object.entries({ pc: '4', desk: '0' })) {
       const flags = ['--slots', slots, '--ahead', 'off', '--no-sampling']
-      const init = { flags, others: [...this.#nodes], prefix: ['env', `PATH=${RUST_PATH}`] }
+      const prefix = [...this.#prefixes.FULL_PRIORITY.split(' '), 'env', `PATH=${RUST_PATH}`]
+      const init = { flags, others: [...this.#nodes], prefix }
       this.#nodes.push(await startLoopbackNode(this.#folder, name, init))
     }
     writeFileSync(join(this.#folder, 'first.c'), '')

@@ -26,7 +26,7 @@ const MANY_SOURCES = slowSources(12, 1000)
 const MANY_JOBS = explained('--no-cache make -sB -j12')
 const ON_SMALL_WORKER = {
   ...OWN_MESH,
-  setUp: `${MANY_SOURCES}start pc --slots 1; ${JOIN}; ${MET}`,
+  setUp: `${MANY_SOURCES}UNDER=$FULL_PRIORITY start pc --slots 1; ${JOIN}; ${MET}`,
   gain: /\d+ on laptop/,
 }
 
@@ -81,13 +81,13 @@ export const BUILD_ROWS: readonly Row[] = [
   // Yet more machines may still be the best change afterwards.
   row('change/more-machines', MANY_JOBS, 'hgbuild --no-cache make -sB -j12', {
     ...ON_SMALL_WORKER,
-    follow: 'start laptop --slots 1 --peer $(address desk)',
+    follow: 'UNDER=$FULL_PRIORITY start laptop --slots 1 --peer $(address desk)',
   }),
   row('change/no-compiler', MANY_JOBS, MANY_JOBS, {
     ...ON_SMALL_WORKER,
     setUp: `${ON_SMALL_WORKER.setUp}; program hide 'mount --bind /dev/null $(realpath /usr/bin/g++); exec "$@"'
       UNDER='unshare -m ./hide' start laptop --slots 16 --peer $(address desk)`,
-    follow: 'restart laptop --slots 1 --peer $(address desk)',
+    follow: 'UNDER=$FULL_PRIORITY restart laptop --slots 1 --peer $(address desk)',
   }),
   row('change/failing', MANY_JOBS, MANY_JOBS, {
     ...OWN_MESH,
