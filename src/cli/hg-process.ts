@@ -18,6 +18,8 @@ export async function runHgProcess(sections: CommandSections): Promise<void> {
 
   // The reader has closed the pipe, as in `hg peers | head -1`, so there is nothing left to do.
   process.stdout.on('error', () => process.exit())
+  // A message that cannot be written, as to a log on a full disk, must not end a node.
+  process.stderr.on('error', () => undefined)
 
   const cwd = currentFolder()
   const stateDirectory = await chooseStateDirectory({

@@ -5,6 +5,7 @@ import { chmodSync, chownSync, mkdirSync, mkdtempSync, realpathSync, rmSync, wri
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
+import { flushNodes, nodeListens } from '../lab/nodes.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
 
@@ -55,4 +56,17 @@ test('a node starts in the background from a folder that nobody may enter, or th
     assert.equal(status, 0, stderr)
     assert.match(stderr, / is running\n(.*\n)* *node .* has ended\n$/)
   }
+})
+
+const withFullDevice = { skip: process.platform !== 'linux' && 'needs /dev/full' }
+
+test('a node keeps running if its messages go to a full disk', withFullDevice, async (t) => {
+  const { env } = aFolder(t)
+  const node = spawn('/bin/sh', ['-c', 'exec "$0" node start >/dev/full 2>&1', HG], { env })
+  undo(t, () => node.kill('SIGKILL'))
+  const ended = once(node, 'exit')
+  await nodeListens(env.HG_HOME)
+  await flushNodes(env.HG_HOME)
+  node.kill('SIGTERM')
+  assert.deepEqual(await ended, [0, null])
 })
