@@ -1,3 +1,4 @@
+import { causeFields } from '../action/preload-cause.ts'
 import { added, both, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
 import { isSharingAdvice, type MissReason } from '../cache/miss-reason.ts'
 import { isReasonWithCause } from '../cache/uncached.ts'
@@ -37,6 +38,8 @@ export const isJobStatus = fields({
   reason: nullable(text),
   /** The option or the environment variable behind `reason`. */
   cause: added(text),
+  /** The file name of the library, if `cause` is a variable that preloads one. */
+  library: added(text),
   /** The reason for a cache miss: `header-changed: /usr/include/zlib.h`. Null for a hit, or without a lookup. */
   miss: nullable(text),
   /** Why it has no input tree, so that a hit costs a run of the preprocessor. The cause is a header, option or variable. */
@@ -141,7 +144,7 @@ export function jobStatus({
     ...(place.at === 'cache' && place.onSave && { onSave: true }),
     ...(phases.callMs !== undefined && { startedEarly: true }),
     reason: place.at === 'local' ? place.reason : null,
-    ...(place.at === 'local' && place.cause !== undefined && { cause: place.cause }),
+    ...(place.at === 'local' && place.cause !== undefined && causeFields(place.cause)),
     miss: miss === undefined ? null : missText(miss),
     ...(noTree && { noTree }),
     ...(uncached && { uncached }),

@@ -6,6 +6,7 @@ import {
   type ReasonText,
   withCause,
 } from '../action/local-reason.ts'
+import { causeText } from '../action/preload-cause.ts'
 import { parseSubject, type ToolName } from '../base/programs/tool-names.ts'
 import type { MissReason } from '../cache/miss-reason.ts'
 import { LOCAL_REASONS, reasonText, TOOL_REASONS } from '../tools/reasons.ts'
@@ -177,8 +178,8 @@ export function missOfJob(
 
 /** Why a job ran locally, missed the cache and is not shared. If one remedy is an action, no other says that none is needed. */
 export function reasonsOfJob(job: LastCall) {
-  const { reason, cause, subject, sharing, miss } = job
-  const why = reason === null ? undefined : localReason(reason, cause, parseSubject(subject).tool)
+  const { reason, subject, sharing, miss } = job
+  const why = reason === null ? undefined : localReason(reason, causeText(job), parseSubject(subject).tool)
   // The remedy for another language is `--cache-commands`, which this build already has.
   const isFollowed = reason === 'unknown-language' && job.uncached?.reason === 'other-command'
   const local = why && isFollowed ? { ...why, remedy: NO_ACTION } : why

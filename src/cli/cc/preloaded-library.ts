@@ -5,7 +5,7 @@ import { ifThere } from '../../base/files/if-there.ts'
 import { PRELOAD_VARIABLE } from '../../base/launcher/launcher-constants.ts'
 import { baseName } from '../../base/paths/file-name.ts'
 import { isJobList } from '../../status/job-listing.ts'
-import { PRELOADED_LIBRARY, refusedPreload } from '../../tools/cc/calls/refused-environment.ts'
+import { refusedPreload } from '../../tools/cc/calls/refused-environment.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { SUMMARY_ADVICE } from '../build/summary-advice.ts'
 import type { BuildCommand } from '../wrappers/build-environment.ts'
@@ -21,7 +21,7 @@ export async function seenLibraryLine(
   { env }: Pick<BuildCommand, 'env'>,
 ): Promise<string | undefined> {
   const jobs = (await ask('jobs', isJobList, { last: JOBS_SEARCHED }).catch(() => undefined)) ?? []
-  const [seen] = jobs.flatMap((job) => (job.build === build && PRELOADED_LIBRARY.exec(job.cause ?? '')?.[1]) || [])
+  const seen = jobs.find((job) => job.build === build && job.library !== undefined)?.library
   return lineAbout('this build', seen ?? inheritedLibrary(env))
 }
 

@@ -1,3 +1,4 @@
+import { causeText } from '../../action/preload-cause.ts'
 import { parseSubject } from '../../base/programs/tool-names.ts'
 import { describeMiss, hasFailed, localReason } from '../reasons.ts'
 import { describeUncached } from '../uncached-reasons.ts'
@@ -15,8 +16,8 @@ export interface TimedGroup extends ReasonGroup {
 export function localGroups({ compiled }: Timeline): readonly TimedGroup[] {
   return grouped(
     compiled,
-    ({ reason, cause = '' }) => reason && `${reason}:${cause}`,
-    ({ reason, cause, subject }) => localReason(reason ?? '', cause, parseSubject(subject).tool),
+    (call) => call.reason && `${call.reason}:${causeText(call) ?? ''}`,
+    (call) => localReason(call.reason ?? '', causeText(call), parseSubject(call.subject).tool),
   )
 }
 
@@ -32,15 +33,12 @@ const NO_LOOKUP = {
 }
 
 /** Such a compile will miss next time too, so this reason comes before that of its miss. */
-function whyUncached({
-  uncached,
-  miss,
-  reason,
-  cause,
-  subject,
-}: RecordedCall): Pick<ReasonGroup, 'why' | 'remedy'> | undefined {
+function whyUncached(call: RecordedCall): Pick<ReasonGroup, 'why' | 'remedy'> | undefined {
+  const { uncached, miss, reason, subject } = call
   const local =
-    uncached?.reason === 'untouched' ? localReason(reason ?? '', cause, parseSubject(subject).tool) : undefined
+    uncached?.reason === 'untouched'
+      ? localReason(reason ?? '', causeText(call), parseSubject(subject).tool)
+      : undefined
   const text = local ?? (uncached && describeUncached(uncached))
   return (
     text && {
@@ -62,7 +60,7 @@ export function missGroups({ compiled }: Timeline): readonly TimedGroup[] {
     (call) => {
       if (hasFailed(call)) return null
       const { uncached, miss, phases } = call
-      const detail = uncached && `:${uncached.reason}:${call.reason}:${uncached.cause ?? call.cause}`
+      const detail = uncached && `:${uncached.reason}:${call.reason}:${uncached.cause ?? causeText(call)}`
       if (miss === null) return 'lookupMs' in phases ? null : `no-lookup${detail ?? ''}`
       return detail ? `${missOf(call)?.split(':', 1)[0]}${detail}` : missOf(call)
     },

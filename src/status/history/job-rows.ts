@@ -1,4 +1,5 @@
 import type { SQLOutputValue } from 'node:sqlite'
+import { causeFields } from '../../action/preload-cause.ts'
 import type { Shape } from '../../base/data/shape.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import type { Row } from '../../base/state/tables.ts'
@@ -28,7 +29,7 @@ export function toJob(row: Row): JobStatus {
     ...(row['on_save'] === 1 && { onSave: true }),
     ...(times?.callMs !== undefined && { startedEarly: true }),
     reason: textOrNull(reason),
-    ...(at === 'here' && typeof name === 'string' && { cause: name }),
+    ...(at === 'here' && typeof name === 'string' && causeFields(name)),
     miss: textOrNull(miss),
     ...(noTree && { noTree }),
     ...(uncached && { uncached }),

@@ -1,4 +1,5 @@
 import { delimiter } from 'node:path'
+import { causeText, PRELOADS } from '../../../action/preload-cause.ts'
 import { hasDotParts } from '../../../base/paths/dot-parts.ts'
 import { baseName, inFolder } from '../../../base/paths/file-name.ts'
 import { FAMILIES } from '../families/families.ts'
@@ -42,15 +43,11 @@ const REFUSED_VARIABLES = [
   'DRIVERKIT_DEPLOYMENT_TARGET',
 ]
 
-/**
- * Variables that preload libraries, which may fake the files or the time that a compiler sees. Common libraries that do
- * neither are allowed.
- */
-const PRELOADS = ['LD_PRELOAD', 'LD_AUDIT', 'DYLD_INSERT_LIBRARIES'] as const
+/** Common preloaded libraries that fake neither the files nor the time that a compiler sees. */
 const HARMLESS_PRELOAD =
   /^(?:lib(?:fakeroot|eatmydata|gtk3-nocsd|stdbuf|jemalloc|tcmalloc|mimalloc)|mold-wrapper)[\w.+-]*$/
 
-/** The first library in such a variable that is not allowed. */
+/** The first library in a variable of `PRELOADS` that is not allowed. */
 export function refusedPreload(libraries = ''): string | undefined {
   return libraries.split(/[\s:]+/).find((path) => path !== '' && !HARMLESS_PRELOAD.test(baseName(path)))
 }
@@ -59,9 +56,6 @@ export function refusedPreload(libraries = ''): string | undefined {
 export function isRefusedEnvironment(env: ReadonlyMap<string, string>): boolean {
   return refusedVariable(env) !== undefined
 }
-
-/** The library in a cause that `refusedVariable` has given, as in `LD_PRELOAD (libsandbox.so)`. */
-export const PRELOADED_LIBRARY = new RegExp(`^(?:${PRELOADS.join('|')}) \\((.*)\\)$`, 's')
 
 /** The name of a variable that forces every compile to run locally, if any. A preloaded library is named too. */
 export function refusedVariable(env: ReadonlyMap<string, string>): string | undefined {
@@ -74,7 +68,7 @@ export function refusedVariable(env: ReadonlyMap<string, string>): string | unde
 function preloadingVariable(env: ReadonlyMap<string, string>): string | undefined {
   for (const name of PRELOADS) {
     const library = refusedPreload(env.get(name))
-    if (library !== undefined) return `${name} (${baseName(library)})`
+    if (library !== undefined) return causeText({ cause: name, library: baseName(library) })
   }
   return undefined
 }
