@@ -14,6 +14,10 @@ import { pipAndUvMissing } from '../setup/front-ends.ts'
 /** The Mac runs Debian's Python, so it is told the commands of a Python for macOS. Its `Python.h` is of no use there. */
 const COMMANDS = { CC: 'clang', LDSHARED: 'clang -bundle -undefined dynamic_lookup', ZERO_AR_DATE: '1' }
 
+/** Debian's Python would have the linker search Linux's libraries, where it may find one that libSystem also names. */
+const STATIC_PYTHON = 'import sysconfig\nsysconfig.get_config_vars()["Py_ENABLE_SHARED"] = 0\n'
+const FILES = { ...SETUPTOOLS_FILES, 'setup.py': STATIC_PYTHON + SETUPTOOLS_FILES['setup.py'] }
+
 test('on a Mac alone, pip uses the idle cores, and then the cache', {
   skip: macMissing() || pipAndUvMissing(),
 }, async (t) => {
@@ -24,7 +28,7 @@ test('on a Mac alone, pip uses the idle cores, and then the cache', {
   const [cwd, OUT] = [join(mac.folder, 'project'), join(mac.folder, 'out')]
   const install = async (launcher: string) => {
     for (const directory of [cwd, OUT]) rmSync(directory, { recursive: true, force: true })
-    await smallProject('mac', SETUPTOOLS_FILES).write(cwd)
+    await smallProject('mac', FILES).write(cwd)
     const result = await mac.run(['sh', '-c', `${launcher} ${PIP.build}`], { cwd, env: { ...COMMANDS, OUT } })
     assert.equal(result.exitCode, 0, describeResult(result))
     await flushNodes(mac.home)

@@ -10,26 +10,32 @@ const SOURCE = '#include <version>\nint release = RELEASE;\n'
 const SYSROOT = { 'root/usr/include/a.h': '', 'root/usr/local/include/a.h': '' }
 const FILES = { ...SYSROOT, 'a.cc': SOURCE, 'b.cc': SOURCE, 'c.cc': SOURCE, 'fallback/version': '#define RELEASE 0\n' }
 
-const make = (flags: string, targets: string) =>
-  `make -B CXX=clang-19 CXXFLAGS="${flags} -idirafter fallback" ${targets}`
+const make = (flags: string, targets: string, compiler = 'clang-19') =>
+  `make -B CXX=${compiler} CXXFLAGS="${flags} -idirafter fallback" ${targets}`
+/** clang prefers a libc++ beside itself, which this machine may have. The copy has none. */
+const COPY_CLANG = 'mkdir -p llvm/bin && cp /usr/lib/llvm-19/bin/clang llvm/bin/ && ln -s /usr/lib/llvm-19/lib llvm/lib'
 const MSVC = '--target=x86_64-pc-windows-msvc -mno-incremental-linker-compatible'
 
 /** clang reports none of the installed files while they are absent. */
 const CASES = {
   'a libc++ in the sysroot': {
-    environments: [make('-stdlib=libc++ --sysroot=$PWD/root', 'a.o b.o c.o')],
+    setUp: COPY_CLANG,
+    environments: [`PATH=$PWD/llvm/bin:$PATH ${make('-stdlib=libc++ --sysroot=$PWD/root', 'a.o b.o c.o', 'clang')}`],
     installations: [['root/usr/include/c++/v1/version'], ['root/usr/local/include/c++/v1/version']],
   },
   'an MSVC in a directory that only some calls have in PATH': {
+    setUp: 'true',
     environments: [make(MSVC, 'a.o'), `PATH=$PATH:$PWD/VC/bin ${make(MSVC, 'b.o c.o')}`],
     installations: [['VC/bin/cl.exe', 'VC/bin/link.exe', 'VC/include/version']],
   },
 }
 
 for (const isTraced of [true, false]) {
-  for (const [what, { environments, installations }] of Object.entries(CASES)) {
+  for (const [what, { setUp, environments, installations }] of Object.entries(CASES)) {
     test(`${isTraced ? 'with' : 'without'} tracing, call records notice ${what}`, async (t) => {
       const folder = new RepeatFolder(t, { ...FILES, 'build.sh': environments.join('\n') }, UNCHECKED)
+      await folder.run('sh', '-c', setUp)
+      await filesSettle()
       const prefix = isTraced ? '' : refusing(folder.path, ['ptrace']).join(' ')
       const start = async () => {
         await folder.shell(`${prefix} hg node start --detach`)
