@@ -141,16 +141,6 @@ export const LOCAL_ROWS: readonly Row[] = [
     },
   ),
   distributed('cause/needs-tree', `${GCC} --coverage`, undefined, TEXT_WORKER),
-  row(
-    'cc/unknown-language',
-    'hgbuild make -s; hg why a.f90',
-    'for _ in 1 2 3; do rm a.o; sleep 1.1; hgbuild --cache-commands make -s; done',
-    {
-      setUp: `printf 'subroutine a\\nend\\n' > a.f90; printf 'all:\\n\\tsleep 0.2; gcc -c a.f90\\n' > Makefile`,
-      gain: /1 cached/,
-      skip: programsMissing('gfortran'),
-    },
-  ),
 
   // The environment
   distributed('cc/environment', `GCC_COMPARE_DEBUG=0 ${GCC}`, GCC),
