@@ -37,7 +37,7 @@ export function summaryLine(summary: BuildSummary, ms: number): string {
 }
 
 function unsplitPart({ unsplit = 0 }: BuildSummary): readonly string[] {
-  return unsplit === 0 ? [] : [`${counted(unsplit, 'call')} with several inputs could not be split, and ran here`]
+  return unsplit === 0 ? [] : [`${counted(unsplit, 'call')} with several inputs ran here without being split`]
 }
 
 function commandsPart({ commands = 0, commandsCached = 0 }: BuildSummary): readonly string[] {

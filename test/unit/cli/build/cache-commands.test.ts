@@ -41,7 +41,7 @@ test('objects that other commands have written did not bypass the mesh', async (
   }
   assert.match((await printed(EMPTY)).join(), /^this build wrote "a\.o" without the mesh/)
   assert.deepEqual(await printed({ ...EMPTY, unsplit: 1 }), [
-    'no compiles · 1 call with several inputs could not be split, and ran here · 5 ms',
+    'no compiles · 1 call with several inputs ran here without being split · 5 ms',
   ])
   assert.deepEqual(await printed({ ...EMPTY, commands: 2, commandsCached: 2 }), [
     'no compiles · 2 other commands (2 cached) · 5 ms',
