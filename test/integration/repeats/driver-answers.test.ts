@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { COPY_CLANG } from '../../lab/bare-clang.ts'
 import { refusing } from '../../lab/container.ts'
 import { filesSettle } from '../../lab/file-time.ts'
 import { flushNodes, nodesReady } from '../../lab/nodes.ts'
@@ -12,8 +13,6 @@ const FILES = { ...SYSROOT, 'a.cc': SOURCE, 'b.cc': SOURCE, 'c.cc': SOURCE, 'fal
 
 const make = (flags: string, targets: string, compiler = 'clang-19') =>
   `make -B CXX=${compiler} CXXFLAGS="${flags} -idirafter fallback" ${targets}`
-/** clang prefers a libc++ beside itself, which this machine may have. The copy has none. */
-const COPY_CLANG = 'mkdir -p llvm/bin && cp /usr/lib/llvm-19/bin/clang llvm/bin/ && ln -s /usr/lib/llvm-19/lib llvm/lib'
 const MSVC = '--target=x86_64-pc-windows-msvc -mno-incremental-linker-compatible'
 
 /** clang reports none of the installed files while they are absent. */

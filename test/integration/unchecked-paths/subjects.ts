@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { COPY_CLANG } from '../../lab/bare-clang.ts'
 import { BUSY_LOOP } from '../../lab/other-commands.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
 import { RUST_BIN } from '../../setup/rust-toolchain.ts'
@@ -68,7 +69,11 @@ const INCLUDES = '-Imissing -Ifirst -Isecond'
 export const SUBJECTS: readonly Subject[] = [
   ...subjectsOf('gcc', 'gcc', 'g++', 'gch'),
   ...subjectsOf('clang', 'clang-19', 'clang++-19', 'pch'),
-  { name: 'clang-libcxx', command: `clang++-19 -stdlib=libc++ --sysroot=$PWD/sysroot ${INCLUDES} -c a.cc -o out/a.o` },
+  {
+    name: 'clang-libcxx',
+    prepare: COPY_CLANG,
+    command: `$PWD/llvm/bin/clang -stdlib=libc++ --sysroot=$PWD/sysroot ${INCLUDES} -c a.cc -o out/a.o`,
+  },
   { name: 'clang-tidy', command: `clang-tidy-19 a.cc --export-fixes=out/fixes -- ${INCLUDES}` },
   {
     name: 'clang-tidy-database',
