@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import {
   cpSync,
-  existsSync,
   globSync,
   mkdirSync,
   mkdtempSync,
@@ -18,7 +17,7 @@ import { PACKAGE_TARGETS } from '../../../scripts/packages/package-targets.ts'
 import { agentAddress } from '../../../src/base/launcher/agent-address.ts'
 import { type CommandOptions, describeResult, type Running, startCommand } from '../../lab/command.ts'
 import { flushScript } from '../../lab/flush-script.ts'
-import { packagesMissing, WINE } from '../../setup/prepared-packages.ts'
+import { packagesMissing, WINE, wineMissing } from '../../setup/prepared-packages.ts'
 import { windowsCompiler } from '../../setup/windows-compiler.ts'
 import { windowsMake } from '../../setup/windows-make.ts'
 
@@ -29,7 +28,7 @@ const COMMAND_MAX_MS = 1_800_000
 
 /** Why there is no Windows here; false where there is one. */
 export function windowsMissing(): string | false {
-  return packagesMissing() || (!existsSync(WINE) && 'needs wine64')
+  return packagesMissing() || wineMissing()
 }
 
 export interface Said {
