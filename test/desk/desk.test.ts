@@ -133,7 +133,8 @@ suite('a Mac, a Windows PC and a Raspberry Pi, from the packages', { skip: deskM
     const { peers, linkCache, groups }: Report = JSON.parse(stdout)
     const passed = peers.map(({ name, checks }) => [name, ROWS.filter((row) => checks[row].status === 'pass')])
     const expected = { pc: ROWS_WITHOUT_PROGRAMS.filter((row) => row !== 'discovery'), pi: ['connectivity', 'target'] }
-    assert.deepEqual(Object.fromEntries(passed), expected, stdout)
+    const logs = `${(await onMac('hg node logs')).stdout}\n${desk.pc.logs()}`
+    assert.deepEqual(Object.fromEntries(passed), expected, `${stdout}\n${logs}`)
     // These objects have arrived and were linked, but Linux cannot run the program.
     assert.equal(stdout.match(/the objects from pc were compiled [^"]* failed: the program /g)?.length, 4, stdout)
     assert.deepEqual([linkCache, groups], [{ status: 'pass' }, { status: 'pass' }])
