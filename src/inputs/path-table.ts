@@ -5,7 +5,7 @@ import { asBuffer } from '../base/data/bytes.ts'
 import { type Sha256Hex, sha256 } from '../base/data/digest.ts'
 import { sha256OfFile } from '../base/files/large-files.ts'
 import { FINE_GRANULE_MS, hasSettled, isLargeSettled, isSettled } from '../base/files/settled.ts'
-import { type FileMark, type FileStat, isSameFile, type SyncFiles } from '../base/files/sync-files.ts'
+import { type FileMark, type FileStat, isSameFile, isSameStat, type SyncFiles } from '../base/files/sync-files.ts'
 import { INCLUDE_FILE_MAX_BYTES, INCLUDE_PATHS_MAX } from '../base/limits/limits.ts'
 import { folderOf, NULL_DEVICE } from '../base/paths/file-name.ts'
 import { fromDrives } from '../base/paths/windows-path.ts'
@@ -273,7 +273,7 @@ export class PathTable extends Reads {
     return getOrInsert(this.#facts, fact, ({ keptMax }) => new AgingMap(keptMax / 2)) as AgingMap<string, T>
   }
 
-  /** Undefined if `read` fails, or the file changes meanwhile. */
+  /** Undefined if `read` fails, or the file changes meanwhile. A build that begins meanwhile reads it again. */
   async #readLarge<T extends FileContent>(entry: Entry, read: () => Promise<T | undefined>): Promise<T | undefined> {
     const { stat, version } = entry
     // A file that was just generated would have to be read twice.
@@ -282,7 +282,7 @@ export class PathTable extends Reads {
     const found = await read().catch(() => undefined)
     entry.tasks?.delete(sha256OfFile)
     const now = this.#stat(entry)
-    if (!found || !stat || typeof now !== 'object' || !isSameFile(stat, now)) return undefined
+    if (!found || !stat || typeof now !== 'object' || !isSameStat(stat, now)) return undefined
     if (entry.version === version) this.#record(entry, { digest: found.digest, bytes: found.bytes }, begun)
     return found
   }

@@ -8,7 +8,7 @@ import { sha256 } from '../../../src/base/data/digest.ts'
 import { type FileSystemKind, fileSystemKind } from '../../../src/base/files/file-systems.ts'
 import { StatTrust } from '../../../src/base/files/stat-trust.ts'
 import { ROOT_OF_DRIVES, systemSyncFiles } from '../../../src/base/files/system-sync-files.ts'
-import { PathTable } from '../../../src/inputs/path-table.ts'
+import { LARGE_SCAN_MIN_BYTES, PathTable } from '../../../src/inputs/path-table.ts'
 import { DIRECTIVES } from '../../../src/tools/cc/includes/scan-directives.ts'
 import { areSpecsUnchanged, specsState } from '../../../src/tools/cc/toolchain/reported-specs.ts'
 
@@ -85,6 +85,24 @@ test('a file of a replaced image is read again in the next build, and never save
   trust.enter('next')
   assert.equal(digest(3), sha256('new'))
   assert.deepEqual([...cache.saved(DIRECTIVES)], [])
+})
+
+test('a build that begins while a large file is hashed spoils no digest, and hashes the file itself', async (context) => {
+  const folder = mkdtempSync(join(tmpdir(), 'hg-period-'))
+  context.after(() => rmSync(folder, { recursive: true }))
+  const [path, size] = [join(folder, 'library'), LARGE_SCAN_MIN_BYTES]
+  const [before, after] = [Buffer.alloc(size, 'old'), Buffer.alloc(size, 'new')]
+  const { trust } = trustOn('unknown')
+  const stat = () => ({ ...ROOT_OF_DRIVES, kind: 'file', size, period: trust.period() }) as const
+  const table = new PathTable({ files: { ...systemSyncFiles(trust), stat, clocks: undefined }, clock: systemClock })
+  const digest = async () => (await table.digest(table.file(path)))?.digest
+
+  writeFileSync(path, before)
+  const hashing = digest()
+  trust.enter('next')
+  assert.equal(await hashing, sha256(before))
+  writeFileSync(path, after)
+  assert.equal(await digest(), sha256(after))
 })
 
 test('a file of options is compared by its contents', (context) => {
