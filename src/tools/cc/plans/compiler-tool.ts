@@ -4,8 +4,10 @@ import type { AheadPlan, Planned, Tool, Untouched } from '../../../contract/tool
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import { leaveToCompiler } from '../../../execution/planning/delivery.ts'
 import { offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
+import { startedByScript } from '../../../toolchain/forwarding-script.ts'
+import { pathFolders } from '../../../toolchain/program-folders.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
+import { findDriver, isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import { CAUSE_MAX_LENGTH, type CompileInvocation, type Invocation, type LocalInvocation } from '../calls/invocation.ts'
 import { apparentReason, parseInvocation } from '../calls/parse-invocation.ts'
 import { RELATIVE_COMPILER } from '../cause-advice.ts'
@@ -57,11 +59,9 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
     const reason = isElsewhere ? 'other-files' : 'unknown-compiler'
     // Its links, queries and configure tests must not count as compiles.
     const apparent = apparentReason(hello) ?? reason
-    const failure = isElsewhere
-      ? undefined
-      : components.toolchains.unidentified().find(({ path }) => path === hello.compiler)
+    const failure = isElsewhere ? undefined : failedIdentification(components, call)
     return {
-      ...untouched(call, local(apparent, failure?.why.slice(0, CAUSE_MAX_LENGTH))),
+      ...untouched(call, local(apparent, failure?.slice(0, CAUSE_MAX_LENGTH))),
       isProbe: apparent === 'configure-test',
       reason,
     }
@@ -69,6 +69,15 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
   const planned = await planListed(components, call, toolchain)
   const isRefused = planned.kind === 'untouched' && planned.split === undefined
   return isRefused ? planObserved(components, call, toolchain, planned) : planned
+}
+
+/** Why a call's compiler could not be identified. Behind a symlink or a wrapper, that is recorded for the driver. */
+function failedIdentification({ toolchains }: CcComponents, { env, hello }: Call): string | undefined {
+  const failures = toolchains.unidentified()
+  if (failures.length === 0) return undefined
+  const called = startedByScript(hello.compiler) ?? hello.compiler
+  const paths = [hello.compiler, called, findDriver(called, pathFolders(env.get('PATH'), hello.cwd))]
+  return failures.find(({ path }) => paths.includes(path))?.why
 }
 
 /** Parses a call, and adds what its driver takes from elsewhere. */
