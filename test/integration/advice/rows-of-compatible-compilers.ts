@@ -13,9 +13,12 @@ const patchedClang = (folder: string, script: string) =>
   LC_ALL=C sed '${script}' ${LIBRARIES}/libclang-cpp.so.19.1 > ${folder}/lib/libclang-cpp.so.19.1`
 /** Replaces Debian's revision in the version line with a build number like Apple's. */
 const AS_APPLES = 's/[0-9]~deb12u/clang-99/g'
+/** Where a node would find this machine's clangs. It also searches the conda environments. */
+const INSTALLED_CLANGS =
+  '/usr/lib/llvm-*/bin/clang /usr/local/bin/clang $(sed "s|$|/bin/clang|" ~root/.conda/environments.txt 2>/dev/null)'
 /** Starts a node that sees no clang of the system, and has `NAME/bin` in its PATH. */
 const startWithout = (name: string, options = '') =>
-  `program hide 'for each in /usr/lib/llvm-*/bin/clang; do mount --bind /dev/null $each; done; exec "$@"'
+  `program hide 'for each in ${INSTALLED_CLANGS}; do [ ! -f $each ] || mount --bind /dev/null $each; done; exec "$@"'
   mkdir -p ${name}/bin; UNDER="unshare -m ./hide env PATH=$PWD/${name}/bin:$PATH" start ${name} ${options}`
 const PC = startWithout('pc', '--slots 16')
 /** A short compile would stay local. */
