@@ -9,11 +9,10 @@ import { isNodeStatus, isWorkerList } from '../../src/status/snapshot.ts'
 import { runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { nodeListens, nodesReady } from '../lab/nodes.ts'
+import { slowSource } from '../lab/slow-source.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 
 const BIN = join(import.meta.dirname, '../../bin')
-const SLOW =
-  'constexpr long f() { long s = 0; for (int i = 0; i < 1200; i++) for (int j = 0; j < 1000; j++) s ^= j; return s; } constexpr long v = f();'
 
 suite('a machine whose user wants it back', () => {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-pause-')))
@@ -48,7 +47,7 @@ suite('a machine whose user wants it back', () => {
 
   test('hands a running compile back, and still gets help itself', async () => {
     await getsHelp(desk)
-    writeFileSync(join(cwd, 'slow.cc'), SLOW)
+    writeFileSync(join(cwd, 'slow.cc'), slowSource('slow'))
     const compiling = run(desk, 'hgbuild c++ -c slow.cc')
     await eventually('the compile runs', 20_000, async () => (await ask(laptop)('status', isNodeStatus))?.running === 1)
     await ask(laptop)('pause', isAnything, { until: null }) // `hg` might start too slowly.

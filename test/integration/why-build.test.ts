@@ -18,6 +18,7 @@ import { runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { nextFileTime } from '../lab/file-time.ts'
 import { askNode, flushNodes } from '../lab/nodes.ts'
+import { slowSource } from '../lab/slow-source.ts'
 import { SLOW } from '../lab/slow-tests.ts'
 import { programsMissing } from '../lab/support.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
@@ -31,12 +32,9 @@ generated:
 	$(GENERATOR)
 `
 
-/** Takes g++ about a second. */
-const slow = (name: string) =>
-  `constexpr long f_${name}() { long s = 0; for (int i = 0; i < 700; i++) for (int j = 0; j < 1000; j++) s ^= j; return s; }\nconstexpr long c_${name} = f_${name}(); long ${name} = c_${name};\n`
 const names = (prefix: string, count: number) => Array.from({ length: count }, (_, index) => `${prefix}${index}`)
 const sources = (prefix: string, count: number) =>
-  Object.fromEntries(names(prefix, count).map((name) => [`${name}.cc`, slow(name)]))
+  Object.fromEntries(names(prefix, count).map((name) => [`${name}.cc`, slowSource(name)]))
 
 suite('`hg why` for a build', () => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-why-')))
@@ -144,7 +142,7 @@ suite('`hg why` for a build', () => {
   })
 
   test('finds a long source, which splitting cures', { skip: SLOW }, async (t) => {
-    await write('long', { 'a.cc': 'int a;\n', 'long.cc': names('long', 6).map(slow).join('') })
+    await write('long', { 'a.cc': 'int a;\n', 'long.cc': names('long', 6).map(slowSource).join('') })
     assert.match(advice(await build(t, 'long', 'make -j6')), /for long\.cc alone.*Split/)
     await write('split', sources('long', 6))
     assert.doesNotMatch(advice(await build(t, 'split', 'make -j6')), /Split/)

@@ -9,6 +9,7 @@ import type { Host } from '../lab/host.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { compilersKnown, launchNode, meshComplete, peersOf, peersSeenBy, workersSeenBy } from '../lab/mesh.ts'
+import { slowSource } from '../lab/slow-source.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 
 const NOTICED_MS = 30_000
@@ -48,7 +49,8 @@ suite('a network without multicast', { skip: labMissing() || programsMissing('g+
     await meshComplete([client, host(2), host(3)], NOTICED_MS)
     await compilersKnown([client])
 
-    for (const [name, text] of Object.entries(SOURCES)) writeFileSync(file(name), text)
+    writeFileSync(file('slow.cc'), slowSource('slow'))
+    writeFileSync(file('last.c'), 'int last;\n')
     const script = 'g++ -c slow.cc && until [ -e go ]; do sleep 0.1; done && gcc -c last.c'
     const build = client.spawn(['hgbuild', '--no-fallback', 'sh', '-c', script], { timeoutMs: 600_000 })
     const busy = await eventually('a worker compiles', NOTICED_MS, () => [host(2), host(3)].find(holdCompiler))
@@ -87,12 +89,6 @@ suite('a network without multicast', { skip: labMissing() || programsMissing('g+
     })
   })
 })
-
-const SOURCES = {
-  'slow.cc': `constexpr long sum(long n) { long s = 0; for (long i = 0; i < n; i++) s += i; return s; }
-${Array.from({ length: 6 }, (_, index) => `constexpr long total${index} = sum(${200_000 + index});`).join('\n')}\n`,
-  'last.c': 'int last;\n',
-}
 
 function labOf(t: TestContext, hosts: number): Lab {
   const lab = createLab({ hosts })
