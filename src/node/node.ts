@@ -333,7 +333,6 @@ async function startParts(
   httpPort = await servePages(basics, {
     mesh,
     sessions,
-    trust,
     coordinator,
     own,
     entries: shared.entries,

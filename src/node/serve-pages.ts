@@ -14,14 +14,11 @@ import { metricsPage } from '../status/metrics-page.ts'
 import { pageFiles } from '../status/page-files.ts'
 import type { OwnPages } from '../status/pages.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
-import type { NetworkTrust } from './networks/network-trust.ts'
 import type { NodeBasics } from './node-basics.ts'
 
 export interface PagesParts {
   readonly mesh: Libp2pMesh
   readonly sessions: SessionPool
-  /** Undefined with a mesh key. */
-  readonly trust: Pick<NetworkTrust, 'admitsHost'> | undefined
   readonly coordinator: Coordinator
   readonly own: OwnPages
   readonly entries: MeshEntries
@@ -49,9 +46,8 @@ export async function servePages(
   const forPeople = [pageFiles(pageFolder), activityPages({ clock, activity, feed }), metricsPage(metrics)]
   const forTools = settings.cacheHttp === 'off' ? [] : [gateway({ entries, used }, { access: settings.cacheHttp })]
   const also = [...forPeople, ...forTools]
-  const admits = async (host: string) => (await parts.trust?.admitsHost(host)) ?? true
   const server = await startStatusServer(
-    { page, version, also, admits, log },
+    { page, version, also, log },
     { host: settings.httpHost, port: settings.httpPort },
   )
   stops.add(() => server.stop())

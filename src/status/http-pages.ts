@@ -12,12 +12,10 @@ export interface StatusServerComponents {
   readonly version: string
   /** Further routes. The checks in `statusPages` apply to them too. */
   readonly also: readonly FastifyPluginAsync[]
-  /** Whether to serve a client with this IP address. The default is to serve all. */
-  readonly admits?: (host: string) => Promise<boolean>
 }
 
 /** Creates the HTTP application, without binding a port. */
-export function statusPages({ page, version, also, admits }: StatusServerComponents): FastifyInstance {
+export function statusPages({ page, version, also }: StatusServerComponents): FastifyInstance {
   const app = fastify({
     bodyLimit: HTTP_BODY_MAX_BYTES,
     exposeHeadRoutes: true,
@@ -27,8 +25,6 @@ export function statusPages({ page, version, also, admits }: StatusServerCompone
     reply.headers(SECURITY_HEADERS)
     if (!isLocalHost(request.headers.host) || !isLocalOrigin(request.headers.origin)) {
       await reply.code(403).send({ error: 'request this page via localhost or an IP address' })
-    } else if ((await admits?.(request.socket.remoteAddress ?? '')) === false) {
-      await reply.code(403).send({ error: 'this network is not trusted; see `hg network list` on that machine' })
     }
   })
   app.setNotFoundHandler(({ method }, reply) =>

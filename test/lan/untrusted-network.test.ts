@@ -22,7 +22,6 @@ suite('a laptop with an open mesh', { skip: labMissing() || programsMissing('mak
   const packets = () => readFileSync(join(stranger.folder, 'mdns.log'), 'latin1')
   const save = (text: string) => writeFileSync(join(laptop.folder, 'a.c'), text)
   const build = () => succeeds(laptop, 'hgbuild', 'make', '-B', '-j1')
-  const pageForStranger = () => succeeds(stranger, 'curl', '-sS', `http://${laptop.address}:8080/status`)
 
   before(async () => {
     lab = createLab({ hosts: 3 })
@@ -32,7 +31,6 @@ suite('a laptop with an open mesh', { skip: labMissing() || programsMissing('mak
     for (const host of lab.hosts) host.useRouter()
     stranger.moveTo('away')
     writeFileSync(join(laptop.folder, 'Makefile'), 'all: a.o\n')
-    writeFileSync(join(laptop.home, 'config.toml'), 'http-host = "0.0.0.0"\n')
     await startMesh([laptop, desk])
     bringKnownCompilers(stranger.home)
     stranger.spawn(['node', '-e', RECORD_MDNS])
@@ -69,7 +67,6 @@ suite('a laptop with an open mesh', { skip: labMissing() || programsMissing('mak
     await eventually('the remedy is named', NOTICED_MS, async () =>
       /is not trusted.*`hg network trust`/s.test(await succeeds(laptop, 'hg', 'peers')),
     )
-    assert.match(await pageForStranger(), /^\{"error":"this network is not trusted/)
 
     await eventually('the laptop is heard', NOTICED_MS, () => packets().includes(`/ip4/${laptop.address}/`))
     assert.doesNotMatch(packets(), /name=h1/)
@@ -106,7 +103,6 @@ suite('a laptop with an open mesh', { skip: labMissing() || programsMissing('mak
 
     assert.match(await succeeds(laptop, 'hg', 'network', 'trust'), /can now receive your source files/)
     await sees('h1,h2,h3')
-    assert.match(await pageForStranger(), /"nodes":/)
     await succeeds(laptop, 'hg', 'network', 'forget')
     await sees('h1,h2')
     const list = await succeeds(laptop, 'hg', 'network', 'list')
