@@ -27,10 +27,6 @@ export const SHIPPING_TEXTS: {
     `${compilers} ${compilers.includes(' and ') ? 'are' : 'is'} being sent to ${transferProgress(gaps)}`,
     '`hg peers` shows the progress',
   ],
-  'needs-key': ({ lack, gaps }) => [
-    lack,
-    `with a mesh key it would be sent there, adding ${counted(slotsOf(gaps), 'slot')}: run \`hg mesh invite\``,
-  ],
   'too-old': ({ lack, peers }) => [lack, `upgrade hybridgrid on ${peers} to use it there`],
   'no-sandbox': ({ lack }) => [
     `${lack}, and a peer’s compiler runs only in a sandbox`,
@@ -40,11 +36,11 @@ export const SHIPPING_TEXTS: {
   pending: ({ lack, peers }) => [`${lack} so far`, `if that lasts, \`hg toolchains\` on ${peers} shows why`],
   'does-not-fetch': ({ lack }) => [lack, 'to fetch it, a node needs version 0.3 and a `--toolchain-size` above 0'],
   'not-offered': ({ lack }) => [lack, 'it is not sent because of `--no-ship-toolchains`'],
-  'needs-opt-in': ({ lack }) => [lack, 'NVIDIA’s programs are sent only with a mesh key and `--ship-cuda`'],
+  'needs-opt-in': ({ lack }) => [lack, 'NVIDIA’s programs are sent only with `--ship-cuda`'],
 }
 
 /** The other states follow from somebody's settings, so no build repeats them. */
-const AFTER_BUILDS: readonly GapState[] = ['fetching', 'too-old', 'needs-key', 'no-sandbox', 'unshippable', 'pending']
+const AFTER_BUILDS: readonly GapState[] = ['fetching', 'too-old', 'no-sandbox', 'unshippable', 'pending']
 const STATES: readonly GapState[] = [...AFTER_BUILDS, 'does-not-fetch', 'not-offered', 'needs-opt-in']
 
 /** The local reasons that more workers would have avoided. */
@@ -83,8 +79,4 @@ export async function shippingLines(
 export function transferProgress(gaps: readonly ToolchainGap[]): string {
   const total = gaps.reduce((sum, { percent }) => sum + (percent ?? 0), 0)
   return `${counted(gaps.length, 'peer')} (${Math.floor(total / gaps.length)}%)`
-}
-
-function slotsOf(gaps: readonly ToolchainGap[]): number {
-  return gaps.reduce((sum, { slots }) => sum + slots, 0)
 }

@@ -165,7 +165,7 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
 /** Starts looking ahead of running builds, which works on every system. Undefined if the feature is off. */
 export function startSpeculator(
   { settings, stops }: NodeBasics,
-  components: Omit<SpeculatorComponents, 'buildFiles' | 'earlierBuilds' | 'compileInPlace' | 'hasMeshKey'> & {
+  components: Omit<SpeculatorComponents, 'buildFiles' | 'earlierBuilds' | 'compileInPlace'> & {
     readonly sources: SourceRecords
   },
   ahead: AheadPart | undefined,
@@ -186,7 +186,6 @@ export function startSpeculator(
     buildFiles,
     earlierBuilds,
     findParent,
-    hasMeshKey: settings.meshKey !== undefined,
     compileInPlace: (job, signal) => compileInPlace(components, job, signal),
   })
   stops.add(() => speculator.stop())

@@ -49,15 +49,14 @@ export interface Shipping {
   announced(): Pick<NodeDescription, 'shipsToolchains' | 'fetchesToolchains' | 'fetchedPercent'>
 }
 
-/** Sets up the shipping of toolchains. It runs peers' programs, so nothing is sent or fetched without a mesh key. */
+/** Sets up the shipping of toolchains. */
 export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping {
   const { clock, log, settings, stateDirectory, table } = basics
   const { mesh, distrusted, runner, changed } = parts
   const { processes, toolchains } = parts.compilers
-  const isClosed = settings.meshKey !== undefined
   const machine = { arch: arch(), os: platform() }
 
-  const canShip = isClosed && settings.shipToolchains && machine.os === 'linux'
+  const canShip = settings.shipToolchains && machine.os === 'linux'
   const lacksOptIn = ({ driver }: ToolchainReference): boolean => {
     const { shippingOptIn } = kindOf(driver)
     return shippingOptIn !== undefined && !(settings.shipToolchains && settings[shippingOptIn])
@@ -74,11 +73,11 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
 
   const isConfined = runner.sandbox.kind === 'namespaces' && runner.takesTrees
   const canFetch = isConfined && settings.toolchainSize > 0
-  const shipped = isClosed && canFetch ? makeShipped(basics, parts) : undefined
+  const shipped = canFetch ? makeShipped(basics, parts) : undefined
   const isBlocked = (peer: string) => distrusted.isBlocked(peer)
   const passedOn = (request: FileRequest) =>
     shipped?.withId(request.id).some(({ inventory }) => lacksOptIn(inventory)) ? undefined : shipped?.file(request)
-  if (isClosed) new ToolchainServer({ clock, mesh, isBlocked, own, shipped: passedOn })
+  new ToolchainServer({ clock, mesh, isBlocked, own, shipped: passedOn })
   const announced = () => ({
     shipsToolchains: offered(),
     fetchesToolchains: canFetch && parts.isAvailable(),
@@ -93,7 +92,7 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
     })
     const workers = peers.schedulable().map(({ announcement }) => announcement)
     const mayShip = settings.shipToolchains
-    return toolchainGaps(workers, { machine, installed, used, hasKey: isClosed, mayShip, lacksOptIn, isUnshippable })
+    return toolchainGaps(workers, { machine, installed, used, mayShip, lacksOptIn, isUnshippable })
   }
   const answers = toolchainAnswers({
     stateDirectory,

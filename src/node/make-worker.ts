@@ -68,8 +68,8 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     prove: sandboxProof(proofComponents),
     changed,
   })
-  const { meshKey, safeOptions, runUnlistedOptions } = basics.settings
-  const observes = runUnlistedOptions && meshKey !== undefined && runner.sandbox.kind === 'namespaces'
+  const { safeOptions, runUnlistedOptions } = basics.settings
+  const observes = runUnlistedOptions && runner.sandbox.kind === 'namespaces'
   const unlisted = { safeOptions, observes }
   const host = {
     ...basics,

@@ -9,7 +9,6 @@ export type GapState =
   | 'pending'
   /** Its version does not know this kind of program. */
   | 'too-old'
-  | 'needs-key'
   | 'no-sandbox'
   /** It is of an earlier version, or is set to fetch nothing. */
   | 'does-not-fetch'
@@ -30,7 +29,6 @@ export interface OwnCompilers {
   readonly installed: readonly AnyToolchain[]
   /** Those that recent builds used. */
   readonly used: readonly AnyToolchain[]
-  readonly hasKey: boolean
   /** The setting `ship-toolchains`. */
   readonly mayShip: boolean
   readonly lacksOptIn: (compiler: AnyToolchain) => boolean
@@ -50,7 +48,7 @@ export function toolchainGaps(peers: readonly Announcement[], own: OwnCompilers)
     const lacks = ({ id }: AnyToolchain) => !offered.includes(id)
     const compiler = used.length > 0 || !installed.every(lacks) ? used.find(lacks) : installed[0]
     const state = compiler && stateOf(peer, compiler, own)
-    // With a key, nothing is missing but a build.
+    // Before any build, a transfer that has not begun is no problem.
     return compiler && state && (used.length > 0 || state !== 'pending') ? { peer, compiler, state } : []
   })
 }
@@ -58,13 +56,12 @@ export function toolchainGaps(peers: readonly Announcement[], own: OwnCompilers)
 function stateOf(
   peer: Announcement,
   compiler: AnyToolchain,
-  { hasKey, mayShip, lacksOptIn, isUnshippable }: OwnCompilers,
+  { mayShip, lacksOptIn, isUnshippable }: OwnCompilers,
 ): GapState {
   if (peer.sandboxed && !knowsToolOf(peer, compiler.driver)) return 'too-old'
   if (!mayShip) return 'not-offered'
   if (lacksOptIn(compiler)) return 'needs-opt-in'
   if (!peer.fetchesToolchains) return peer.sandboxed ? 'does-not-fetch' : 'no-sandbox'
-  if (!hasKey) return 'needs-key'
   if (isUnshippable(compiler)) return 'unshippable'
   return peer.fetchedPercent === undefined ? 'pending' : 'fetching'
 }

@@ -34,7 +34,7 @@ const SENDS_MAX = 8
 /** Workers fetch the same files at about the same time, so between this many and twice as many chunks are kept. */
 const CHUNKS_KEPT = 32
 
-/** Sends inventories and toolchain files to the members of a closed mesh. Spec: docs/protocols/toolchain.md */
+/** Sends inventories and toolchain files to peers. Spec: docs/protocols/toolchain.md */
 export class ToolchainServer {
   readonly #components: ToolchainServerComponents
   readonly #sends = new Slots(SENDS_MAX)

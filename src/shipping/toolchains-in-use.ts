@@ -29,7 +29,7 @@ const OFFERED_MS = 30 * 60_000
 /** Workers need this long to hear of a toolchain and begin to fetch it. */
 const NOTICE_MS = 3_000
 
-/** Whether a node could run the toolchains of a machine, given a mesh key. */
+/** Whether a node could run the toolchains of a machine. */
 function couldFetchFrom(node: Announcement, machine: Platform): boolean {
   return node.fetchesToolchains && node.os === machine.os && node.arch === machine.arch
 }

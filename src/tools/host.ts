@@ -43,7 +43,6 @@ export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponent
     readonly compatible: boolean
     readonly sharedDebugInfo: boolean
     readonly safeOptions: readonly string[]
-    readonly meshKey?: unknown
   }
   readonly nodeState: NodeState
   /** Of the hits that launchers have served by themselves. */

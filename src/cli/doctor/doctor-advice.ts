@@ -29,7 +29,6 @@ export const DOCTOR_ADVICE = {
   'damaged-records': (afterLoss: string, copy: string) => `${afterLoss}; then remove ${copy}`,
   'restart-worker': 'it retries automatically; if that does not help, restart it',
   'worker-unfit': 'the node accepts none until this is fixed; your own builds are not affected',
-  'close-mesh': 'close the mesh: `hg mesh invite`',
   'trust-members': 'nothing is needed if you trust every member of the mesh',
   'unusable-compiler': (client: string) => `until that changes, this machine does not compile with it for ${client}`,
   'report-scanner':

@@ -33,7 +33,7 @@ export async function checkSandbox({ ask, stateDirectory, env }: CheckContext): 
   const runner = await createSandboxRunner(components, { helper: sandboxFile, workFolder: join(folder, 'work') })
   try {
     const proof = await proofOf(runner, env.PATH, folder)
-    if (proof.kind === 'fit') return confinement(runner, env, status?.meshOpen === false)
+    if (proof.kind === 'fit') return confinement(runner, env)
     const found = `compiles for other machines cannot be run: ${proof.why}`
     return {
       verdict: 'bad',
@@ -62,7 +62,7 @@ async function proofOf(runner: CompilerRunner, path: string | undefined, folder:
   }
 }
 
-function confinement({ sandbox }: CompilerRunner, env: CheckContext['env'], isClosed: boolean): Diagnosis {
+function confinement({ sandbox }: CompilerRunner, env: CheckContext['env']): Diagnosis {
   if (sandbox.kind === 'namespaces')
     return { verdict: 'ok', found: 'compiles for other machines are sandboxed in namespaces' }
   const found = sandbox.restrictsFiles
@@ -74,9 +74,7 @@ function confinement({ sandbox }: CompilerRunner, env: CheckContext['env'], isCl
       : !isProgram(sandboxFile)
         ? nativeRemedy
         : sandboxHint(read, { isRoot: isRoot(), sandbox: sandboxFile, env })
-  const close = isClosed || sandbox.restrictsFiles ? undefined : DOCTOR_ADVICE['close-mesh']
-  const todo = [allow, close].filter(Boolean).join(', or ') || DOCTOR_ADVICE['trust-members']
-  return { verdict: 'warn', found, todo }
+  return { verdict: 'warn', found, todo: allow || DOCTOR_ADVICE['trust-members'] }
 }
 
 function isRoot(): boolean {

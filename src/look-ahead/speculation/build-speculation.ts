@@ -32,8 +32,6 @@ import { Waker } from './waker.ts'
 export type BuildSpeculationComponents = GuessRunnerComponents &
   ListingsComponents & {
     readonly dispatcher: Pick<Dispatcher, 'demandFor' | 'waiting' | 'subscribe'>
-    /** Without one, any machine may be a peer, so none gets a source merely because it lies beside another. */
-    readonly hasMeshKey: boolean
   }
 
 /** A call that has begun, with the guess for its output. `end` must follow. */
@@ -132,8 +130,7 @@ export class BuildSpeculation {
     this.#counts.noteMiss()
     // A build's first calls have no compatible compilers while those are being probed.
     const context = [stderrIsTerminal, job.action.alternatives?.length]
-    const listsNeighbours = options.allCores || this.#components.hasMeshKey
-    const clues = { series: job.series, pid: launcher?.pid, listsNeighbours }
+    const clues = { series: job.series, pid: launcher?.pid }
     if (!options.allCores && canUseIdleCore(this.#components, job)) this.#counts.fitForIdleCores += 1
     this.#unlearned.push({ job, cwd, env, source, output, context, asked, words: [tool, ...args], ...clues })
     if (this.#unlearned.length > UNLEARNED_MAX) this.#unlearned.shift()
@@ -263,7 +260,7 @@ export class BuildSpeculation {
 
   /** Resolves to whether a guess was started. */
   async #guessOne(demand: Demand, examples: ReadonlyMap<Seen, DispatchJob>): Promise<boolean> {
-    const { clock, costs, cores, dispatcher, treeFiles, hasMeshKey } = this.#components
+    const { clock, costs, cores, dispatcher, treeFiles } = this.#components
     const { peers, slots, free, throughput, speed } = demand
     const prefersBatches = [...examples.keys()].some(({ job }) => peers.every((id) => job.remote?.prefersBatches?.(id)))
     const { isHopeful, compiles, running, mostRunning, guessed } = this.#counts
@@ -277,7 +274,7 @@ export class BuildSpeculation {
     if (!isHopeful || this.#runner.waiting.size >= room || !this.guesses.mayAdd('goals', { slots, compiles }, wanted))
       return false
 
-    const all = [...this.#candidates.open.values()].filter(({ basis }) => hasMeshKey || basis !== 'neighbours')
+    const all = [...this.#candidates.open.values()]
     if (clock.now() - this.#estimatedAt >= TICK_MS) {
       this.#estimatedAt = clock.now()
       for (const candidate of all) candidate.costMs = costs.estimate(candidate.size)

@@ -36,8 +36,6 @@ export interface SeenCall extends AskedCompile {
   readonly series?: Series | undefined
   /** Its launcher's process. */
   readonly pid?: number | undefined
-  /** Whether guesses at the sources beside its own have anywhere to run. */
-  readonly listsNeighbours?: boolean
   /** What else its guesses take from it. A call in another context is a better example for those that follow. */
   readonly context?: unknown
 }
@@ -155,7 +153,7 @@ export class Listings {
     if (compiles.some(matches)) return { compiles, basis: 'known' }
     // Where build files list compiles, they leave the other sources out on purpose.
     const ofCommand = this.#ofCommand instanceof MakeListing ? this.#ofCommand.compiles : this.#ofCommand
-    if (!call.listsNeighbours || [ofCommand, ofParent, ofMake].some((listed) => listed?.length)) return undefined
+    if ([ofCommand, ofParent, ofMake].some((listed) => listed?.length)) return undefined
     const neighbours = yield* this.#neighbours.around(call)
     return neighbours.length > 0 ? { compiles: neighbours, basis: 'neighbours' } : undefined
   }

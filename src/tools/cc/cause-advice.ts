@@ -32,7 +32,7 @@ export function adviceForCause(reason: LocalReason, cause: string): Advice | und
 export function vouchingAdvice(option: string): Advice {
   const line = `safe-options = [${JSON.stringify(option)}]`
   return {
-    remedy: `Linux machines with a mesh key observe such compiles, and distribute them if they can, except to workers with \`--no-run-unlisted-options\`. Otherwise, if the option reads and writes no further file, add this to config.toml on each machine and restart its node: \`${line}\``,
+    remedy: `Linux machines observe such compiles, and distribute them if they can, except to workers with \`--no-run-unlisted-options\`. Otherwise, if the option reads and writes no further file, add this to config.toml on each machine and restart its node: \`${line}\``,
   }
 }
 

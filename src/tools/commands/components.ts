@@ -15,5 +15,4 @@ export type CommandComponents = LocalAnswerComponents &
     readonly jobs: Pick<JobLog, 'commands' | 'expect'>
     readonly verified: Pick<VerifiedBuilds, 'add'>
     readonly launcherPath: string | undefined
-    readonly settings: { readonly meshKey?: unknown }
   }

@@ -44,7 +44,7 @@ export type CommandOutputs = Parameters<Privacy['noteRepeated']>[2]
 
 /** The caches that may learn of a command with these inputs; undefined if it is private. Its outputs inherit that. */
 export function sharingOf(
-  { privacy, settings }: Pick<CommandComponents, 'privacy' | 'settings'>,
+  { privacy }: Pick<CommandComponents, 'privacy'>,
   call: Call,
   inputs: readonly string[],
   outputs: CommandOutputs = [],
@@ -52,7 +52,7 @@ export function sharingOf(
   const origins = { ...originsOf(inputs), headers: () => pathsAmong(inputs, 'f') }
   const allowed = privacy.noteRepeated(call, origins, outputs, new RepeatedBatch())
   if (typeof allowed === 'string') return undefined
-  return { ...NOT_SHARED, replicas: allowed.replicas && Boolean(settings.meshKey), storage: allowed.storage }
+  return { ...NOT_SHARED, replicas: allowed.replicas, storage: allowed.storage }
 }
 
 const SYSTEM_DIRECTORIES = '/usr /bin /sbin /lib /lib32 /lib64 /etc /opt /nix/store /gnu/store'.split(' ')

@@ -37,7 +37,6 @@ export function observedCrate(components: RustcComponents, crate: Crate): Observ
       restored: (text) => withFolders(folders, text) as typeof text,
       shown: (path) => withPlaceholders(folders, path).replace(NAMED_PLACEHOLDER, '($1)'),
     },
-    takesListsInOpenMesh: true,
     originsOf: (inputs) => originsOf(crate, inputs),
     mayStart: isLinkerName,
     isPublic: () => true, // A result that may hold a secret is not stored at all.

@@ -53,7 +53,7 @@ const OWN = {
 }
 
 const FOR_WORKERS =
-  'A worker needs Linux with the full sandbox, and either a mesh key or the same rustc, with rust-src if yours has it. Run `hg doctor` there.'
+  'A worker needs Linux with the full sandbox, and either room to fetch your rustc or the same one, with rust-src if yours has it. Run `hg doctor` there.'
 
 export const RUSTC_REASONS = {
   own: OWN,

@@ -145,12 +145,6 @@ export const MACHINE_ROWS: readonly Row[] = [
     follow: 'mv "a b" ab',
   }),
   cured(IN_CONTAINER ? 'sandbox/container' : 'sandbox/service', 'sandbox', '$NO_NAMESPACES hg doctor', DOCTOR),
-  row('doctor/close-mesh', '$UNCONFINED hg doctor', '$UNCONFINED hg doctor; hg node status', {
-    hasOwnNodes: true,
-    setUp: 'start desk',
-    follow: 'key desk 1; hg node restart',
-    gain: /closed by a key/,
-  }),
 
   // Mesh keys
   cured('safety/new-key', 'node', DOCTOR, DOCTOR, { setUp: 'start desk; key desk 1', follow: 'hg node restart' }),

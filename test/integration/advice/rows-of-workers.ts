@@ -25,12 +25,7 @@ const DAMAGED_BY_WORKER = `echo 'char word[] = "RIGHT-WORD";' >> a.c`
 /** Advice about workers that lack a compiler, decline a compile, or have a fault. */
 export const WORKER_ROWS: readonly Row[] = [
   // Compilers that peers lack
-  row(['shipping/needs-key', 'local/no-toolchain'], shipped, shipped, {
-    ...SHIPPED,
-    setUp: `${OWN_GCC}; start pc; ${JOIN}`,
-    follow: `${KEYS}; on pc hg node restart; hg node stop; ${JOIN}`,
-  }),
-  row('shipping/not-offered', shipped, shipped, {
+  row(['shipping/not-offered', 'local/no-toolchain'], shipped, shipped, {
     ...SHIPPED,
     setUp: `${OWN_GCC}; ${KEYS}; start pc; ${JOIN} --no-ship-toolchains`,
     follow: `hg node stop; ${JOIN}`,

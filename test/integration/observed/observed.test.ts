@@ -23,10 +23,10 @@ const FILES = { 'a.c': SOURCE, 'b.c': SOURCE, 'first/sub/other.h': '', 'second/s
 /** The allowlist lacks this spelling of `-fsigned-char`. */
 const UNLISTED = '--signed-char -Ifirst -Isecond'
 
-suite('in an open mesh, a compile with an unlisted option', { skip }, () => {
+suite('without a worker, a compile with an unlisted option', { skip }, () => {
   let mesh: OracleMesh
   before(async () => {
-    mesh = await startOracleMesh('trees')
+    mesh = await startOracleMesh('alone')
   })
   after(() => mesh.stop())
   const project = (files = {}) => new ComparedProject(root, mesh, { ...FILES, ...files })
@@ -182,7 +182,7 @@ suite('in an open mesh, a compile with an unlisted option', { skip }, () => {
   }
 })
 
-suite('with a mesh key, a compile with an unlisted option', { skip }, () => {
+suite('with a worker, a compile with an unlisted option', { skip }, () => {
   let mesh: OracleMesh
   before(async () => {
     mesh = await startKeyedMesh()
@@ -314,7 +314,7 @@ test('an option for which the user vouches goes only to workers whose owners hav
   assert.equal((await at.ours('gcc -fplugin=./none.so -c a.c'.split(' '))).job?.reason, 'plugin')
 })
 
-test('a worker with a mesh key can refuse unlisted options, which then go to another', { skip }, async (t) => {
+test('a worker can refuse unlisted options, which then go to another', { skip }, async (t) => {
   const nodes: LoopbackNode[] = []
   t.after(() => stopLoopbackNodes(nodes))
   const meshKey = randomBytes(32).toString('hex')

@@ -172,7 +172,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
     },
   }
   const speculator = new Speculator({
-    ...{ ...agent, buildFiles, cores: client.cores, hasMeshKey: false, freeCores: () => 0, usableMemoryBytes: () => 0 },
+    ...{ ...agent, buildFiles, cores: client.cores, freeCores: () => 0, usableMemoryBytes: () => 0 },
     compileInPlace: async ({ call, action }, signal) => {
       const { cpuMs: costMs } = await runCompiler(call.hello.args, signal)
       const result = {

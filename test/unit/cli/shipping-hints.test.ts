@@ -19,9 +19,9 @@ function peer(name: string, facts: Partial<Announcement> = {}): Announcement {
   return announcementOf({ name, toolchains: [], fetchesToolchains: true, ...facts })
 }
 
-/** The node of a client that has built with gcc, in a mesh with a key. */
+/** The node of a client that has built with gcc. */
 function clientOf(peers: readonly Announcement[], facts: Partial<OwnCompilers> = {}): AskAgent {
-  const own = { machine: announcementOf(), installed: [GCC, CLANG], used: [GCC], hasKey: true, mayShip: true }
+  const own = { machine: announcementOf(), installed: [GCC, CLANG], used: [GCC], mayShip: true }
   const gaps = () => toolchainGaps(peers, { ...own, lacksOptIn: () => false, isUnshippable: () => false, ...facts })
   const unused = { stateDirectory: '', maxBytes: 0, installed: () => [], own: undefined, shipped: undefined }
   return async (name, shape) => {
@@ -31,17 +31,17 @@ function clientOf(peers: readonly Announcement[], facts: Partial<OwnCompilers> =
   }
 }
 
-test('where only the key is missing, the summary says what an invitation gains', async () => {
+test('the summary names the peers that lack a compiler', async () => {
   const others = [peer('pc', { arch: 'x64' }), peer('twin', { toolchains: [GCC] }), peer('busy', { slots: 0 })]
-  const ask = clientOf([peer('pi'), peer('nas'), ...others], { hasKey: false })
+  const ask = clientOf([peer('pi'), peer('nas'), ...others])
   assert.deepEqual(await shippingLines(ask, MISSING), [
-    'pi and nas lack gcc 14.2.0; with a mesh key it would be sent there, adding 8 slots: run `hg mesh invite`',
+    'pi and nas lack gcc 14.2.0 so far; if that lasts, `hg toolchains` on pi and nas shows why',
   ])
   assert.deepEqual(await shippingLines(ask, { 'configure-test': 9 }), [], 'more workers would not have helped')
 })
 
-test('a worker without a sandbox is named, and no key is suggested for it', async () => {
-  const ask = clientOf([peer('pi', { sandboxed: false, fetchesToolchains: false })], { hasKey: false })
+test('a worker without a sandbox is named', async () => {
+  const ask = clientOf([peer('pi', { sandboxed: false, fetchesToolchains: false })])
   assert.deepEqual(await shippingLines(ask, MISSING), [
     'pi lacks gcc 14.2.0, and a peer’s compiler runs only in a sandbox; `hg doctor` there shows how to enable the sandbox',
   ])
@@ -87,6 +87,6 @@ test('before any build, hg doctor names only peers that have none of the compile
   const peers = [peer('pi'), peer('nas', { toolchains: [CLANG] })]
   const found = async (facts: Partial<OwnCompilers>) =>
     (await checkShipping({ ask: clientOf(peers, { used: [], ...facts }) })).map(({ found }) => found)
-  assert.deepEqual(await found({ hasKey: false }), ['pi lacks gcc 14.2.0'])
-  assert.deepEqual(await found({ hasKey: true }), [])
+  assert.deepEqual(await found({ mayShip: false }), ['pi lacks gcc 14.2.0'])
+  assert.deepEqual(await found({}), [])
 })

@@ -9,7 +9,7 @@ import { inventoryOf } from '../shipping/inventories.ts'
 
 /** What a node with these settings and this sandbox does after a build. */
 function roles(changes: Partial<NodeBasics['settings']>, sandbox = 'namespaces') {
-  const settings = { meshKey: new Uint8Array(32), slots: 2, toolchainSize: 1, shipToolchains: true, ...changes }
+  const settings = { slots: 2, toolchainSize: 1, shipToolchains: true, ...changes }
   const stops = { add: () => undefined }
   const basics = { clock: new SimClock(), log: silentLog, settings, stateDirectory: tmpdir(), stops }
   const protocols: string[] = []
@@ -31,9 +31,8 @@ function roles(changes: Partial<NodeBasics['settings']>, sandbox = 'namespaces')
 
 const offers = process.platform === 'linux'
 
-test('without a mesh key, a node neither runs, serves nor offers a compiler', () => {
+test('by default, a node runs, serves and offers compilers', () => {
   assert.deepEqual(roles({}), { runs: true, serves: true, offers })
-  assert.deepEqual(roles({ meshKey: undefined }), { runs: false, serves: false, offers: false })
 })
 
 test('without a sandbox, slots or disk space, a node runs no peer’s compiler but still offers its own', () => {

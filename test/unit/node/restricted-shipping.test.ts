@@ -37,7 +37,7 @@ async function givenAway(t: TestContext, changes: Partial<NodeBasics['settings']
   await new ToolchainStore(stateDirectory).save({ inventory: fetched, from: 'a', fromName: 'a', usedAt: 0 })
   writeByDigest(join(stateDirectory, 'shipped-toolchains/files'), [PROGRAM])
 
-  const settings = { meshKey: new Uint8Array(32), toolchainSize: 1, shipToolchains: true, shipCuda: true, ...changes }
+  const settings = { toolchainSize: 1, shipToolchains: true, shipCuda: true, ...changes }
   const table = new PathTable({ files: systemSyncFiles(new StatTrust({ clock })), clock })
   const basics = { clock, log: silentLog, settings, stateDirectory, table, stops: { add: () => undefined } }
   let serve: ((session: MeshSession) => Promise<void>) | undefined
@@ -90,7 +90,7 @@ test('with a mesh key and --ship-cuda, a node sends a CUDA toolkit', { skip }, a
 test('otherwise it sends nothing of its own toolkit or a fetched one, whatever a peer asks for', {
   skip,
 }, async (t) => {
-  for (const changes of [{ shipCuda: false }, { meshKey: undefined }, { shipToolchains: false }])
+  for (const changes of [{ shipCuda: false }, { shipToolchains: false }])
     assert.deepEqual(await givenAway(t, changes), every(false), Object.keys(changes).join())
 })
 

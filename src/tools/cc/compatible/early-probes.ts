@@ -17,24 +17,19 @@ export interface EarlyProbesComponents {
 /** Peers announce themselves every second, but their compilers seldom change. */
 const LOOK_MS = 1_000
 
-/**
- * Probes peers' compilers between builds, one at a time, so that a build finds them qualified. A probe runs the peer's
- * code, so this needs a mesh key: otherwise, joining the network would be enough to run code on an idle machine.
- */
+/** Probes peers' compilers between builds, one at a time, so that a build finds them qualified. */
 export class EarlyProbes {
   readonly #components: EarlyProbesComponents
-  readonly #hasKey: boolean
   #lookAt = Number.NEGATIVE_INFINITY
 
-  constructor(components: EarlyProbesComponents, { hasKey }: { readonly hasKey: boolean }) {
+  constructor(components: EarlyProbesComponents) {
     this.#components = components
-    this.#hasKey = hasKey
   }
 
   /** Call this when a peer joins or announces itself. Never rejects. */
   async look(): Promise<void> {
     const { clock, log } = this.#components
-    if (!this.#hasKey || clock.now() < this.#lookAt) return
+    if (clock.now() < this.#lookAt) return
     this.#lookAt = Number.POSITIVE_INFINITY
     try {
       while (await this.#probeNext());

@@ -34,17 +34,14 @@ export function startQualification(host: ClientHost): Qualifications {
   const file = stateFile(log, stateDirectory, 'compatible.cbor')
   const qualifications = new Qualifications({ clock, log, nodeState: host.nodeState, file, peers, runProbe })
   const env = environmentOf({ hello: { env: Object.entries(process.env).map((variable) => variable.join('=')) } })
-  const early = new EarlyProbes(
-    {
-      clock,
-      log,
-      qualifications,
-      defaultUses: async () =>
-        settings.compatible && quiet.isQuiet ? defaultCompilers(toolchains, { cwd: stateDirectory, env }) : [],
-      mayProbe: ({ cwd }) => quiet.isQuiet && host.privacy.allowsSendingFrom(cwd),
-    },
-    { hasKey: settings.meshKey !== undefined },
-  )
+  const early = new EarlyProbes({
+    clock,
+    log,
+    qualifications,
+    defaultUses: async () =>
+      settings.compatible && quiet.isQuiet ? defaultCompilers(toolchains, { cwd: stateDirectory, env }) : [],
+    mayProbe: ({ cwd }) => quiet.isQuiet && host.privacy.allowsSendingFrom(cwd),
+  })
   const look = () => void early.look()
   const unsubscribe = peers.subscribe({ joined: look, changed: look })
   stops.add(() => {

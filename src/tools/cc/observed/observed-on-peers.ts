@@ -57,15 +57,15 @@ interface Prepared {
   readonly baseline: Observation
 }
 
-/** Undefined if the mesh is open, no peer observes, or the call depends on this machine. */
+/** Undefined if no peer observes, or the call depends on this machine. */
 export async function distributionOf(
   components: Components,
   compile: ObservedCompile,
 ): Promise<Distribution | undefined> {
-  const { table, log, portableOptions, settings, peers } = components
+  const { table, log, portableOptions, peers } = components
   const { observed, toolchain, reader } = compile
   const { call } = observed.command
-  if (settings.meshKey === undefined || !peers().some(({ announcement }) => announcement.observes)) return undefined
+  if (!peers().some(({ announcement }) => announcement.observes)) return undefined
   const invocation = await portableInvocation(components, compile)
   if (invocation === undefined || refusedByWorkers(call, observed.command.outputs)) return undefined
   const parsed = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })

@@ -38,7 +38,7 @@ interface CcRulesComponents {
   readonly ltoCompilers: { digestOf(toolchain: AnyToolchain): Promise<string | undefined> }
   /** The worker's own setting. A client's does not count here. */
   readonly safeOptions?: readonly string[]
-  /** Whether it runs unlisted options under the observer. That takes a mesh key, the full sandbox and its owner's consent. */
+  /** Whether it runs unlisted options under the observer. That takes the full sandbox and its owner's consent. */
   readonly observes?: boolean
 }
 

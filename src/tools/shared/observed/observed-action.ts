@@ -43,15 +43,12 @@ export async function lookUpObserved(
   command: ObservedCommand,
   signal: AbortSignal,
 ): Promise<ObservedAction> {
-  const { table, cache, privacy, settings } = components
+  const { table, cache, privacy } = components
   const { call, relocation, originsOf = (inputs) => namesAmong(inputs, 'file') } = command
   const findList = (at: ListedKey) => {
     const action = { command: call.hello, inputs: undefined, origins: originsOf(at.inputs) }
     const allowed = privacy.destinationsOf({ call, action })
-    if (at.isLocal || typeof allowed === 'string') return findManifest(cache, listAt(at), NOT_SHARED, signal)
-    // A stranger's list could name any file, and the next lookup would show that stranger a digest of it.
-    const replicas = allowed.replicas && Boolean(settings.meshKey || command.takesListsInOpenMesh)
-    return findManifest(cache, listAt(at), { ...allowed, replicas }, signal)
+    return findManifest(cache, listAt(at), at.isLocal || typeof allowed === 'string' ? NOT_SHARED : allowed, signal)
   }
   const pass = table.passes.begin()
   let looked = await observedKey(components, command, [], pass)

@@ -11,7 +11,6 @@ import type { ListedInput } from '../input-lists.ts'
 export interface KeyComponents extends ToolComponents {
   readonly cache: Pick<CompileCache, 'has' | 'look'>
   readonly toolchains: Pick<ToolchainRegistry, 'partsOf'>
-  readonly settings: { readonly meshKey?: unknown }
 }
 
 export interface ObservingComponents extends KeyComponents {
@@ -38,8 +37,6 @@ export interface ObservedCommand {
   readonly drawsSeed?: boolean
   /** Whether its outputs may hold the modification times of the files that it reads. */
   readonly recordsTimes?: boolean
-  /** Whether peers may supply lists of inputs although the mesh has no key. */
-  readonly takesListsInOpenMesh?: boolean
   /** The paths whose privacy it inherits. By default, those of the listed files. */
   originsOf?(inputs: readonly ListedInput[]): readonly string[]
   /** Whether the tool makes this read or system call with any options, and the key needs nothing for it. */

@@ -40,7 +40,6 @@ function project({
   stalled = undefined as typeof PI | undefined,
   earlierBuilds = undefined as EarlierBuilds | undefined,
   announced = {},
-  hasMeshKey = false,
   stems = STEMS,
   preprocess = undefined as (() => string) | undefined,
   /** Replaces components of the agent. */
@@ -107,7 +106,7 @@ function project({
   const runInNode = async () => ({ ...printed(), exitCode: 0, signal: undefined, overflowed: false, cpuMs: 1 })
   const agent = { ...components, dispatcher, relativeSpeeds, peers, treePacker, runInNode, ...changes }
   const speculator = new Speculator({
-    ...{ ...agent, buildFiles, earlierBuilds, cores: 1, hasMeshKey, freeCores: () => 0, usableMemoryBytes: () => 0 },
+    ...{ ...agent, buildFiles, earlierBuilds, cores: 1, freeCores: () => 0, usableMemoryBytes: () => 0 },
     compileInPlace: () => assert.fail('a serial build gets no local guess'),
     executor: createExecutor(agent),
     loadInterest: { during: (work) => work() },
@@ -261,16 +260,8 @@ suite('a serial build', POSIX, () => {
     assert.deepEqual([stemsGuessed(), await compile('e', { options })], ['ce', 'guessed'])
   })
 
-  test('that nothing lists sends no other source of its directory to a mesh without a key', async () => {
-    for (const env of [[], ['HG_ALL_CORES=on']]) {
-      const { begin, stemsGuessed } = project({ contents: {} })
-      await begin('abc', { env })
-      assert.equal(stemsGuessed(), '')
-    }
-  })
-
-  test('that nothing lists sends those to a mesh with a key, from its second call on', async () => {
-    const { begin, compile, stemsGuessed } = project({ contents: {}, hasMeshKey: true })
+  test('that nothing lists sends the other sources of its directory, from its second call on', async () => {
+    const { begin, compile, stemsGuessed } = project({ contents: {} })
     await begin('a')
     assert.equal(stemsGuessed(), '')
     await begin('b')
@@ -279,7 +270,7 @@ suite('a serial build', POSIX, () => {
 
   test('gets more such guesses only by using one', async () => {
     const stems = Array.from({ length: 40 }, (_, at) => `s${at + 10}`)
-    const { clock, compile, guessed } = project({ contents: {}, stems, hasMeshKey: true })
+    const { clock, compile, guessed } = project({ contents: {}, stems })
     for (const stem of stems.slice(0, 25)) {
       if (!guessed.includes(`${stem}.o`)) await compile(stem)
       await clock.run(1_000)

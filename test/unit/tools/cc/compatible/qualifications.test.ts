@@ -80,9 +80,9 @@ function mesh(compilers: Record<string, readonly string[]>, outcome?: (probe: Pr
       return answer
     },
     /** Lets a minute pass between builds. */
-    idle: async (defaults: readonly CompilerUse[] = [], mayProbe = () => true, init = { hasKey: true }) => {
+    idle: async (defaults: readonly CompilerUse[] = [], mayProbe = () => true) => {
       const components = { clock, log: silentLog, qualifications: node, defaultUses: async () => defaults, mayProbe }
-      await Promise.all([new EarlyProbes(components, init).look(), clock.run(MINUTE_MS)])
+      await Promise.all([new EarlyProbes(components).look(), clock.run(MINUTE_MS)])
     },
     states: (build?: string) => node.states(build)?.map(({ state }) => state),
     /** Asks, and asks again when the probes have ended. */
@@ -100,13 +100,6 @@ function mesh(compilers: Record<string, readonly string[]>, outcome?: (probe: Pr
 }
 
 suite('the qualification of compatible compilers', () => {
-  test('runs no peer’s code between builds without a mesh key', async () => {
-    const { probes, idle, settle } = mesh({ pi: ['clang 19.1.7'] })
-    await settle()
-    await idle([{ client: CLIENT, language: 'c++' }], () => true, { hasKey: false })
-    assert.equal(probes.length, 1)
-  })
-
   test('probes only when a compile asks, once per compiler, and answers at once', async () => {
     const { clock, probes, ask, settle, states } = mesh({
       pi: ['gcc 14.2.0', 'clang 19.1.7'],
