@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { isOlder } from '../../src/cli/nodes/older-node.ts'
+import { isOlder } from '../../src/base/data/versions.ts'
 import { downloading } from './downloading.ts'
 import { keepFolder } from './keep-folder.ts'
 import { PACKAGES_CACHE } from './npm-package.ts'

@@ -42,7 +42,7 @@ export function agentOf(stateDirectory: string, clock: Clock): AskAgent {
     if (shape(answer)) return answer
     throw new AgentError(
       { code: 'AGENT_REFUSED', question },
-      `the node does not support the query '${question}'; it may be running another version`,
+      `the node gave an invalid answer to the query '${question}'`,
     )
   }
 }
@@ -62,7 +62,7 @@ export async function identifyCompilers(ask: AskAgent): Promise<void> {
 export async function holdBuild(stateDirectory: string, build: string): Promise<() => void> {
   const socket = await connectToAgent(agentFolders(stateDirectory)).catch(() => undefined)
   const frame = (json: string) => encodeFromLauncher({ type: 'query', name: 'build-running', json })
-  // The node may stop, and one up to 0.3.0 answers and disconnects.
+  // The node may stop.
   socket
     ?.on('error', () => undefined)
     .resume()

@@ -5,7 +5,9 @@ import type { CommandSections } from './command.ts'
 import { commandName } from './command-name.ts'
 import { currentFolder } from './current-folder.ts'
 import { passToMercurial } from './mercurial.ts'
+import { askingOnlyOwnRelease } from './nodes/other-version.ts'
 import { chooseStateDirectory } from './nodes/state-directory.ts'
+import { packageVersion } from './package-folder.ts'
 import { runHg } from './run-hg.ts'
 import { processTerminal } from './terminal/terminal.ts'
 
@@ -40,7 +42,7 @@ export async function runHgProcess(sections: CommandSections): Promise<void> {
     words,
     {
       terminal: processTerminal,
-      ask: agentOf(stateDirectory, systemClock),
+      ask: askingOnlyOwnRelease(agentOf(stateDirectory, systemClock), packageVersion),
       stateDirectory,
       env: process.env,
       cwd,

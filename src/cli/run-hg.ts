@@ -1,11 +1,10 @@
 import { resolve } from 'node:path'
-import { isNodeStatus } from '../status/snapshot.ts'
 import type { Command, CommandSections, Context } from './command.ts'
 import { type CommandName, namingTerminal } from './command-name.ts'
 import { EXIT, type ExitCode, printError } from './exit-codes.ts'
 import { commandHelp, commandList, groupHelp, mainHelp } from './help.ts'
 import { startDeferredNode } from './nodes/deferred-node.ts'
-import { olderNodeNotice } from './nodes/older-node.ts'
+import { isFrozenStatus, otherVersionNotice } from './nodes/other-version.ts'
 import { installedFolder, packageVersion } from './package-folder.ts'
 import { findCommand, parseCall } from './parse-command.ts'
 
@@ -45,23 +44,21 @@ export async function runHg(
     }
     const isVerbatim = call.flags.json === true || found.command.verbatim === true
     if (found.command.followsBuild) await startDeferredNode(context)
-    try {
-      return await found.command.run(call, {
-        ...context,
-        terminal: isVerbatim ? terminal : namingTerminal(terminal, name, ['out', 'raw']),
-      })
-    } finally {
-      await warnAboutOlderNode({ ...context, terminal }, found.command)
-    }
+    const exit = await found.command.run(call, {
+      ...context,
+      terminal: isVerbatim ? terminal : namingTerminal(terminal, name, ['out', 'raw']),
+    })
+    await warnAboutOtherVersion({ ...context, terminal }, found.command)
+    return exit
   } catch (error) {
     return printError(error, terminal)
   }
 }
 
 /** Runs after the command, which may have stopped the node. */
-async function warnAboutOlderNode({ ask, terminal }: Context, { words }: Command): Promise<void> {
-  const node = await ask('status', isNodeStatus).catch(() => undefined) // The command has reported any error.
+async function warnAboutOtherVersion({ ask, terminal }: Context, { words }: Command): Promise<void> {
+  const node = await ask('status', isFrozenStatus).catch(() => undefined) // The command has reported any error.
   const hasRestarted = words.join(' ') === 'node restart'
-  const notice = node && olderNodeNotice(node, { version: packageVersion, hasRestarted })
+  const notice = node && otherVersionNotice(node, { version: packageVersion, hasRestarted })
   if (notice !== undefined) terminal.err(`${notice}\n`)
 }

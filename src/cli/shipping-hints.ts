@@ -27,26 +27,25 @@ export const SHIPPING_TEXTS: {
     `${compilers} ${compilers.includes(' and ') ? 'are' : 'is'} being sent to ${transferProgress(gaps)}`,
     '`hg peers` shows the progress',
   ],
-  'too-old': ({ lack, peers }) => [lack, `upgrade hybridgrid on ${peers} to use it there`],
   'no-sandbox': ({ lack }) => [
     `${lack}, and a peer’s compiler runs only in a sandbox`,
     '`hg doctor` there shows how to enable the sandbox',
   ],
   unshippable: ({ lack }) => [`${lack}, which cannot be sent`, '`hg toolchains` shows why'],
   pending: ({ lack, peers }) => [`${lack} so far`, `if that lasts, \`hg toolchains\` on ${peers} shows why`],
-  'does-not-fetch': ({ lack }) => [lack, 'to fetch it, a node needs version 0.3 and a `--toolchain-size` above 0'],
+  'does-not-fetch': ({ lack }) => [lack, 'to fetch it, a node needs a `--toolchain-size` above 0'],
   'not-offered': ({ lack }) => [lack, 'it is not sent because of `--no-ship-toolchains`'],
   'needs-opt-in': ({ lack }) => [lack, 'NVIDIA’s programs are sent only with `--ship-cuda`'],
 }
 
 /** The other states follow from somebody's settings, so no build repeats them. */
-const AFTER_BUILDS: readonly GapState[] = ['fetching', 'too-old', 'no-sandbox', 'unshippable', 'pending']
+const AFTER_BUILDS: readonly GapState[] = ['fetching', 'no-sandbox', 'unshippable', 'pending']
 const STATES: readonly GapState[] = [...AFTER_BUILDS, 'does-not-fetch', 'not-offered', 'needs-opt-in']
 
 /** The local reasons that more workers would have avoided. */
 const WANTED_WORKERS = ['no-toolchain', 'toolchain-in-transit', 'peers-busy']
 
-/** The peers that lack a compiler of this machine's builds. Older nodes lack this query. */
+/** The peers that lack a compiler of this machine's builds. */
 export async function toolchainGapsOf(ask: AskAgent): Promise<readonly ToolchainGap[]> {
   return (await ask('toolchain-gaps', isGapList).catch(() => undefined)) ?? []
 }

@@ -6,7 +6,7 @@ import { LOCAL_SLOTS_EXTRA } from '../base/launcher/launcher-constants.ts'
 import { INPUTS_HELD_MEMORY_SHARE } from '../base/limits/idle-limits.ts'
 import { INPUTS_HELD_MAX_BYTES } from '../base/limits/limits.ts'
 import { JobLog } from '../execution/calls/job-log.ts'
-import { ABILITIES, type NodeDescription } from '../protocols/announcement.ts'
+import type { NodeDescription } from '../protocols/announcement.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import { SessionPool } from '../protocols/session-pool.ts'
 import { createSandboxRunner } from '../sandbox/sandbox-runner.ts'
@@ -188,7 +188,6 @@ async function startParts(
     sandboxed: runner.sandbox.kind !== 'none',
     takesTrees: runner.takesTrees && settings.trees,
     makesPrograms: isAvailable(),
-    ...ABILITIES,
     unavailable: availability.reason,
     failing: health.trouble !== undefined,
     user: settings.slots > 0 ? self.user : undefined,

@@ -7,7 +7,7 @@ import type { ToolchainId } from '../toolchain/toolchain.ts'
 import { isMachineWord, isName, isVersion, printableWithin } from './announced-text.ts'
 import { isPeerId, isPort } from './common-fields.ts'
 import type { PeerId } from './mesh.ts'
-import { array, clamped, type Decoded, map, optional, type Schema, withDefault } from './schema.ts'
+import { array, clamped, type Decoded, map, optional, type Schema } from './schema.ts'
 
 /**
  * Spec: docs/protocols/announce.md. One long-lived session per direction carries a frame on every change, and otherwise
@@ -30,23 +30,15 @@ const isDriver: Shape<string> = (value): value is string =>
   isToolchainPath(value) && Buffer.byteLength(value) <= SHIPPED_DRIVER_MAX_BYTES
 const isPeerIdOrNone: Shape<PeerId | ''> = (value): value is PeerId | '' => value === '' || isPeerId(value)
 const wholeNumber = clamped(count, Math.floor)
-/** A flag that earlier versions do not send. */
-const addedFlag = withDefault(flag, false)
 
 const TOOLCHAIN_FIELDS = {
   id: isToolchainId,
   /** For display, such as `gcc 12.2.0`. */
   version: clamped(isVersion, (version) => printableWithin(version, VERSION_TEXT_MAX_LENGTH)),
   target: isMachineWord,
-  /** Whether the node compiles gcc's LTO partitions or clang's ThinLTO backends with it. Earlier versions do not. */
-  compilesPartitions: optional(
-    clamped(added(flag), (does) => does || undefined),
-    'omitted',
-  ),
-  /**
-   * For a clang, the major version of LLVM for which it is a compatible compiler. It is 0 if that is not known, or the
-   * compiler is not installed on the node. Versions before 0.4 do not send it.
-   */
+  /** Whether the node compiles gcc's LTO partitions or clang's ThinLTO backends with it. */
+  compilesPartitions: optional(flag, 'omitted'),
+  /** For a clang that is installed on the node, the major version of LLVM for which it is a compatible compiler, if known. */
   llvmMajor: optional(count, 'omitted'),
 }
 const TOOLCHAIN = map(TOOLCHAIN_FIELDS)
@@ -54,7 +46,7 @@ export type AnnouncedToolchain = Decoded<typeof TOOLCHAIN>
 
 const WITHDRAWN_TOOLCHAIN = map({
   ...TOOLCHAIN_FIELDS,
-  /** An `UnfitReason`, or one of a later version. */
+  /** An `UnfitReason`. */
   reason: isMachineWord,
 })
 
@@ -71,7 +63,7 @@ const TOOL_OFFERS: Schema<ToolOffers> = map(
   Object.fromEntries(TOOL_NAMES.map((name) => [name, optional(list(isToolchainId, TOOLCHAINS_MAX))])),
 )
 
-const USED_TOOLCHAIN = map({ id: isToolchainId, driver: isDriver, programs: withDefault(isProgramList, []) })
+const USED_TOOLCHAIN = map({ id: isToolchainId, driver: isDriver, programs: isProgramList })
 
 /** Why a node takes no work from others. `leaving` is in its last announcement when it is stopped on purpose. */
 export type Unavailable = 'paused' | 'paused-by-another-user' | 'on-battery' | 'leaving'
@@ -79,8 +71,8 @@ export type Unavailable = 'paused' | 'paused-by-another-user' | 'on-battery' | '
 /** The message that a node sends to each peer. It clamps its values, so that no peer rejects them. */
 export const ANNOUNCEMENT = map({
   name: clamped(isName, (name) => printableWithin(name, NAME_MAX_LENGTH)),
-  /** The hybridgrid version. The first release does not send it. */
-  version: clamped(added(isVersion), (version) => version && printableWithin(version, VERSION_TEXT_MAX_LENGTH)),
+  /** The hybridgrid version. */
+  version: clamped(isVersion, (version) => printableWithin(version, VERSION_TEXT_MAX_LENGTH)),
   arch: isMachineWord,
   os: isMachineWord,
   /** Compiles that it can run at once, for peers and itself. */
@@ -89,56 +81,40 @@ export const ANNOUNCEMENT = map({
   running: count,
   /** Jobs waiting for one of its slots. */
   queued: count,
-  /**
-   * Compiles that it is running ahead of any request. They can be preempted, so their slots count as free. Undefined
-   * for older versions, which would make other jobs wait for them.
-   */
-  ahead: added(count),
+  /** Compiles that it is running ahead of any request. They can be preempted, so their slots count as free. */
+  ahead: count,
   /** Runnable processes other than our compiles, in cores. */
   loadByOthers: isLoad,
   freeMemoryBytes: wholeNumber,
-  /** Benchmark steps that one core completes per millisecond. Earlier versions do not send it. */
-  coreSpeed: added(count),
-  /** A checksum of the processor's model name. Versions before 0.5 do not send it. */
+  /** Benchmark steps that one core completes per millisecond. */
+  coreSpeed: count,
+  /** A checksum of the processor's model name, if the system reports one. */
   cpuModel: added(count),
   toolchains: toolchains(TOOLCHAIN, TOOLCHAINS_MAX),
-  /** The tools that it knows besides the default, each with the toolchains that it runs for peers. */
+  /** The toolchains that it runs for peers, for each tool besides the default. */
   tools: optional(TOOL_OFFERS),
-  /** Versions before 0.5 do not send it. */
+  /** Its compilers that fail its health check. */
   withdrawn: optional(toolchains(WITHDRAWN_TOOLCHAIN, WITHDRAWN_TOOLCHAINS_MAX)),
   /** The compilers that its builds use, for workers to fetch. Empty without a mesh key. */
-  shipsToolchains: withDefault(array(USED_TOOLCHAIN, SHIPPED_TOOLCHAINS_MAX), []),
+  shipsToolchains: array(USED_TOOLCHAIN, SHIPPED_TOOLCHAINS_MAX),
   /** Whether it fetches and runs such compilers, or would if the mesh had a key. */
-  fetchesToolchains: addedFlag,
+  fetchesToolchains: flag,
   /** How much of the toolchain that it is fetching has arrived; undefined if it fetches none. */
   fetchedPercent: added(countUpTo(100)),
   sandboxed: flag,
   /** Whether it accepts input trees, rather than only preprocessed source. */
   takesTrees: flag,
   /** Whether it also links whole programs for its compilers' targets. */
-  makesPrograms: addedFlag,
-  /** Whether a program request may name files by digest, so that only missing ones are sent. */
-  takesProgramDigests: addedFlag,
-  /** Whether it lists a source's includes for peers. */
-  listsIncludes: addedFlag,
-  /** Whether it runs gcc's module scans for peers. */
-  scansModules: addedFlag,
-  /** Whether it checks the `decision` of a compile request, and knows `calledAs`. Versions before 0.6 do not. */
-  confirmsDecisions: addedFlag,
-  /** Whether it runs compiles with unlisted options under the observer. Versions before 0.8 do not. */
+  makesPrograms: flag,
+  /** Whether it runs compiles with unlisted options under the observer. */
   observes: optional(flag, 'omitted'),
   /** The unlisted options for which its owner has vouched. */
   safeOptions: optional(isSafeOptions, 'omitted'),
-  /** Whether it serves toolchain descriptions, so that nodes on other platforms can offer equivalent toolchains. */
-  tellsCompilers: addedFlag,
   /** Whether compiles for peers currently fail on it, in which case it has no slots. */
-  failing: addedFlag,
-  /** An `Unavailable`, or one of a later version. It then has no slots. Versions before 0.6 do not send it. */
+  failing: flag,
+  /** An `Unavailable`. It then has no slots. */
   unavailable: optional(isMachineWord),
-  /**
-   * The user ID that it runs as, if it can offer cores: nodes of several users on one machine share the cores.
-   * Undefined on Windows and for older versions.
-   */
+  /** Its user ID, if it can offer cores: nodes of several users on one machine share them. Undefined on Windows. */
   user: added(count),
   coordinatorRole: flag,
   /** Its vote for coordinator, or empty before it has chosen. See src/scheduler/peers/election.ts. */
@@ -151,23 +127,11 @@ export const ANNOUNCEMENT = map({
   /** Port of the node's HTTP service, 0 if none. */
   httpPort: isPort,
   /** Whether it is building or someone is watching the mesh on it, so that it wants load updates every second. */
-  attentive: addedFlag,
-  /**
-   * The longest time until its next announcement. Older versions omit it; they send and expect a full announcement
-   * every second.
-   */
-  nextMs: added(count),
+  attentive: flag,
+  /** The longest time until its next announcement. */
+  nextMs: count,
 })
 export type Announcement = Decoded<typeof ANNOUNCEMENT>
 
 /** A node's capabilities and load: the part of an announcement that is the same for every recipient. */
 export type NodeDescription = Omit<Announcement, 'attentive' | 'nextMs'>
-
-/** What every node of this version can do, and some earlier ones cannot. */
-export const ABILITIES = {
-  takesProgramDigests: true,
-  listsIncludes: true,
-  scansModules: true,
-  confirmsDecisions: true,
-  tellsCompilers: true,
-} as const

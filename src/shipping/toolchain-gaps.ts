@@ -1,5 +1,4 @@
 import type { Announcement } from '../protocols/announcement.ts'
-import { knowsToolOf } from '../protocols/older-peers.ts'
 import type { AnyToolchain } from '../toolchain/toolchain.ts'
 
 /** Why a peer does not have a compiler of this machine yet. */
@@ -7,10 +6,8 @@ export type GapState =
   | 'fetching'
   /** It has not begun, or its last attempt failed. */
   | 'pending'
-  /** Its version does not know this kind of program. */
-  | 'too-old'
   | 'no-sandbox'
-  /** It is of an earlier version, or is set to fetch nothing. */
+  /** It is set to fetch nothing. */
   | 'does-not-fetch'
   /** This node is set to ship nothing. */
   | 'not-offered'
@@ -58,7 +55,6 @@ function stateOf(
   compiler: AnyToolchain,
   { mayShip, lacksOptIn, isUnshippable }: OwnCompilers,
 ): GapState {
-  if (peer.sandboxed && !knowsToolOf(peer, compiler.driver)) return 'too-old'
   if (!mayShip) return 'not-offered'
   if (lacksOptIn(compiler)) return 'needs-opt-in'
   if (!peer.fetchesToolchains) return peer.sandboxed ? 'does-not-fetch' : 'no-sandbox'

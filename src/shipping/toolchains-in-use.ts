@@ -1,6 +1,5 @@
 import type { Clock } from '../base/clock.ts'
 import { type Announcement, SHIPPED_DRIVER_MAX_BYTES, SHIPPED_TOOLCHAINS_MAX } from '../protocols/announcement.ts'
-import { knowsToolOf } from '../protocols/older-peers.ts'
 import type { KnownPeer } from '../scheduler/peers/peer-table.ts'
 import {
   isToolchainPath,
@@ -76,9 +75,7 @@ export class ToolchainsInUse {
     const used = [...this.#used.values()].filter((each) => each.id === toolchain && ships(each) && !isUnshippable(each))
     const isNew = used.some(({ since }) => clock.now() - since < NOTICE_MS)
     const fetches = ({ announcement }: KnownPeer) =>
-      couldFetchFrom(announcement, machine) &&
-      used.every(({ driver }) => knowsToolOf(announcement, driver)) &&
-      (isNew || announcement.fetchedPercent !== undefined)
+      couldFetchFrom(announcement, machine) && (isNew || announcement.fetchedPercent !== undefined)
     return used.length > 0 && peers.schedulable().some(fetches)
   }
 }

@@ -3,7 +3,6 @@ import { added, counts, fields, flag, list, nullable, number, type Shaped, text,
 import { PEERS_MAX, TOOLCHAINS_MAX } from '../base/limits/limits.ts'
 import { isSharingAdvice, type SharingAdvice } from '../cache/miss-reason.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
-import { offeredLlvmMajor } from '../scheduler/peers/offered-version.ts'
 import { isLostList } from './lost-listing.ts'
 
 // The data that `hg` and the HTTP service show. Each shape validates a reply and, through `Shaped`, defines its type.
@@ -15,8 +14,7 @@ export type FoundBy = 'mdns' | 'address' | 'member' | 'inbound'
 /** One node of the mesh, as the answering node sees it. `/workers` and `hg peers` are lists of these. */
 export const isWorkerStatus = fields({
   name: text,
-  /** Null for version 0.1.0, which does not announce it. */
-  version: added(nullable(text)),
+  version: text,
   id: text,
   arch: text,
   os: text,
@@ -32,22 +30,22 @@ export const isWorkerStatus = fields({
   /** Its compilers that fail its health check, if there are any. */
   withdrawn: added(list(fields({ id: text, version: text, llvmMajor: added(number), reason: text }), TOOLCHAINS_MAX)),
   /** How much of a peer's compiler that it is fetching has arrived; null if it fetches none. */
-  fetchedPercent: added(nullable(number)),
+  fetchedPercent: nullable(number),
   /** Its current role; `coordinatorRole` is the configured preference. */
   role: word('coordinator', 'worker'),
   coordinator: flag,
   coordinatorRole: flag,
   sandboxed: flag,
   /** Whether its compiles for peers are failing; it accepts none until they work again. */
-  failing: added(flag),
+  failing: flag,
   /** Why it takes no work from others, such as `paused` or `on-battery`. Absent if there is no such reason. */
   unavailable: added(text),
   /** Round trip from the answering node; null for itself and before it was measured. */
   latencyMs: nullable(number),
-  /** A `FoundBy`, or one of a later version; null for the answering node. */
-  foundBy: added(nullable(text)),
+  /** A `FoundBy`; null for the answering node. */
+  foundBy: nullable(text),
   /** From the moment both nodes were running until it joined; null for the answering node. */
-  foundInMs: added(nullable(number)),
+  foundInMs: nullable(number),
   upMs: number,
   cacheBytes: number,
   /** Whether it is the answering node. */
@@ -58,7 +56,7 @@ export type WorkerStatus = Shaped<typeof isWorkerStatus>
 /** All nodes of the mesh, including the answering node. */
 export const isWorkerList = list(isWorkerStatus, PEERS_MAX + 1)
 
-/** What `hg node status` shows of the node on this machine. */
+/** What `hg node status` shows of the node on this machine. It includes the fields of `isFrozenStatus`. */
 export const isNodeStatus = fields({
   name: text,
   id: text,
@@ -83,17 +81,17 @@ export const isNodeStatus = fields({
   /** Other nodes in the mesh, and the slots of all nodes together. */
   peers: number,
   meshSlots: number,
-  /** Whether it exits when idle, like the nodes that builds start. Missing in version 0.1.0. */
-  leavesWhenIdle: added(flag),
+  /** Whether it exits when idle, like the nodes that builds start. */
+  leavesWhenIdle: flag,
   /** Why it cannot compile for peers at present; null if it can. */
-  failing: added(nullable(text)),
+  failing: nullable(text),
   /** Why it takes no work from others, and when a pause ends by itself. */
   unavailable: added(text),
-  pausedUntil: added(nullable(number)),
+  pausedUntil: nullable(number),
   /** Set if it offers no slots because another user's node offers this machine's cores. */
   sharesCores: added(flag),
   /** Why it sends nothing to peers until the user acts, with the remedy; null if all is well. */
-  unsafe: added(nullable(text)),
+  unsafe: nullable(text),
 })
 export type NodeStatus = Shaped<typeof isNodeStatus>
 
@@ -120,7 +118,7 @@ export const isBuildSummary = fields({
   /** Calls that only link, and the cache hits among them. They are no compiles. */
   links: added(number),
   linksCached: added(number),
-  /** Configure tests, and the cache hits among them. Nodes before 0.5.0 count them as compiles. */
+  /** Configure tests, and the cache hits among them. */
   probes: added(number),
   probesCached: added(number),
   /** With `--cache-commands`, the other commands of make and ninja, and the cache hits among them. */
@@ -136,15 +134,10 @@ export const isBuildSummary = fields({
   leftCoresIdle: added(flag),
   /** The parts of `localReasons` whose cause is counted apart. */
   localCauses: added(counts),
-  /** Two of those counts, under the names that 0.6.0 gave them. */
-  tooShort: added(number),
-  noSlots: added(number),
   /** Whether the build runs programs that may come from the cache. */
   runsResults: added(flag),
   /** Whether a compile stayed local only because the setting `compatible` is off. */
   needsOptIn: added(flag),
-  /** Whether compiles missed the cache for want of the settings of `hg cache share`. */
-  needsRecipe: added(flag),
   /** The advice for a compile that missed because of its directories. */
   sharing: added(isSharingAdvice),
   /** The machines that were lost while the build used them. */
@@ -199,7 +192,7 @@ export function workerList({ self, peers, coordinator }: SeenMesh): readonly Wor
   const others = peers.toSorted((a, b) => compare(a.announcement.name, b.announcement.name) || compare(a.id, b.id))
   return [self, ...others].map((node) => ({
     name: node.announcement.name,
-    version: node.announcement.version ?? null,
+    version: node.announcement.version,
     id: node.id,
     arch: node.announcement.arch,
     os: node.announcement.os,
@@ -208,11 +201,7 @@ export function workerList({ self, peers, coordinator }: SeenMesh): readonly Wor
     queued: node.announcement.queued,
     load: round(node.announcement.loadByOthers, 2),
     freeMemoryBytes: node.announcement.freeMemoryBytes,
-    toolchains: node.announcement.toolchains.map((toolchain) => {
-      const { id, version, target } = toolchain
-      const llvmMajor = offeredLlvmMajor(toolchain)
-      return { id, version, target, ...(llvmMajor !== undefined && { llvmMajor }) }
-    }),
+    toolchains: node.announcement.toolchains.map(({ compilesPartitions: _, ...toolchain }) => toolchain),
     ...(node.announcement.withdrawn?.length ? { withdrawn: node.announcement.withdrawn } : {}),
     fetchedPercent: node.announcement.fetchedPercent ?? null,
     role: node.id === coordinator ? 'coordinator' : 'worker',
@@ -302,8 +291,6 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     compilesByReason,
   } = totals
   const unsplit = totals.byReason?.get('several-sources')
-  const localCauses = Object.fromEntries(totals.compilesByCause ?? [])
-  const { 'too-short': tooShort, 'no-slots': noSlots } = localCauses
   return {
     compiles,
     cached: compilesCached,
@@ -315,10 +302,7 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     ...(serialLtoMs !== undefined && { serialLtoMs }),
     ...(totals.startedEarly && { startedEarly: totals.startedEarly }),
     ...(totals.runsResults && { runsResults: true }),
-    ...(totals.compilesByCause?.size && { localCauses }),
-    ...(tooShort && { tooShort }),
-    ...(noSlots && { noSlots }),
-    ...(totals.sharing?.needsRecipe && { needsRecipe: true }),
+    ...(totals.compilesByCause?.size && { localCauses: Object.fromEntries(totals.compilesByCause) }),
     ...(totals.sharing && { sharing: totals.sharing }),
     ...(needsOptIn && { needsOptIn }),
     byPlace: Object.fromEntries(compilesByPeer),

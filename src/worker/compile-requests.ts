@@ -15,7 +15,6 @@ import {
 import { decodeCompileRequest, encodeCompileReply } from '../protocols/compile-codec.ts'
 import { compress, decompress } from '../protocols/compression.ts'
 import type { MeshSession } from '../protocols/mesh.ts'
-import { requestedTool } from '../protocols/older-peers.ts'
 import { receiveBytes, sendBytes } from '../protocols/transfer.ts'
 import { TreeDecoder, TreeEntryBudget } from '../protocols/tree-dictionary.ts'
 import { OwnFiles } from './own-files.ts'
@@ -152,7 +151,7 @@ async function toolchainFor(
   const runnable = await findRunnable(components, request)
   if (typeof runnable === 'string') return runnable
   const { driver } = runnable.toolchain
-  if (requestedTool(request, driver) !== toolOf(driver)) return 'arguments-refused'
+  if (request.tool !== undefined && request.tool !== toolOf(driver)) return 'arguments-refused'
   const refusal = await components.rulesOf(driver).refusal(request, runnable, tree, components.files)
   return refusal ?? (await runnable.objection()) ?? runnable
 }

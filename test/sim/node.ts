@@ -248,7 +248,7 @@ export class SimNode {
     const { name, coordinatorRole = false } = this.#init
     return {
       name,
-      version: undefined,
+      version: '0.10.0',
       arch: 'x64',
       os: 'linux',
       slots: this.slots.total,
@@ -263,14 +263,9 @@ export class SimNode {
       makesPrograms: false,
       coreSpeed: coreSpeedOf(this.#init),
       cpuModel: undefined,
-      takesProgramDigests: false,
       shipsToolchains: [],
       fetchesToolchains: false,
       fetchedPercent: undefined,
-      listsIncludes: false,
-      confirmsDecisions: false,
-      scansModules: false,
-      tellsCompilers: false,
       takesTrees: true,
       user: undefined,
       coordinatorRole,

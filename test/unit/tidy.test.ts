@@ -70,8 +70,8 @@ describe('the source is tidy', () => {
     )
   })
 
-  test('only its own directory and the lists of tools, of reasons and of older peers name a tool', () => {
-    const lists = /\/(?:registry|tool-programs|older-peers|reasons)\.ts$/
+  test('only its own directory and the lists of tools and of reasons name a tool', () => {
+    const lists = /\/(?:registry|tool-programs|reasons)\.ts$/
     for (const tool of TOOL_NAMES) {
       // `cc` is also a command, a file extension and part of many words, so look for it as a tool's name.
       const named = tool === DEFAULT_TOOL ? /(?:TOOL[A-Z_]+|tools)\.cc\b/ : new RegExp(tool)

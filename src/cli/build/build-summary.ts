@@ -109,7 +109,7 @@ export async function printSummary(
   if (preloaded !== undefined) report(preloaded)
   const sharing = counts?.sharing && currentAdvice(counts.sharing)
   if (sharing?.isTemporary) report(`the same files were already compiled in other directories. ${sharing.remedy}`)
-  else if (counts?.needsRecipe)
+  else if (counts?.sharing?.needsRecipe)
     report(`the same files were already compiled in other directories; ${SUMMARY_ADVICE['share-cache']}`)
   if (counts?.compatible)
     report(

@@ -1,9 +1,7 @@
-import { nullable } from '../../base/data/shape.ts'
 import { type NamedDestinations, namedDestinations, namedKey } from '../../execution/privacy/named-destinations.ts'
 import { isNodeFit } from '../../status/node-fit.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
-import { isStorageStatus } from '../../status/storage-listing.ts'
-import { type AskAgent, isAnything } from '../agent-client.ts'
+import { isAnything } from '../agent-client.ts'
 import type { DetachComponents } from '../nodes/detach.ts'
 import { type EnsuredNode, type EnsureNodeInit, ensureNode } from '../nodes/ensure-node.ts'
 import { hasEnded } from '../nodes/processes.ts'
@@ -22,8 +20,7 @@ export async function nodeForBuild(components: DetachComponents, init: BuildInit
   for (let mayReplace = true; ; mayReplace = false) {
     const node = await ensureNode(components, init)
     if (node.kind === 'none') return node
-    const fit = await ask('fit', nullable(isNodeFit), named).catch(() => undefined) // The node checks each call too.
-    if (fit === null) return { ...node, unfit: await whyOlderUnfit(ask, node.status, named) }
+    const fit = await ask('fit', isNodeFit, named).catch(() => undefined) // The node checks each call too.
     if (fit === undefined || (fit.hasKey && fit.hasPeers)) return node
     const { pid, running, queued } = node.status
     const isIdle = fit.isReplaceable && !node.startedByUs && running + queued === 0
@@ -52,20 +49,4 @@ async function wouldStart({ meshOpen }: NodeStatus, init: BuildInit): Promise<bo
   } catch {
     return false // The build stays local, and says so.
   }
-}
-
-/** Up to 0.4.0, a node uses its own key and storage for every build. */
-async function whyOlderUnfit(
-  ask: AskAgent,
-  { leavesWhenIdle }: NodeStatus,
-  { meshKey, storage: { url, mode } }: NamedDestinations,
-): Promise<string | undefined> {
-  const { isKeyLocation } = await import('../nodes/key-change.ts')
-  // Still older ones lack these queries.
-  const storage = await ask('storage', isStorageStatus).catch(() => undefined)
-  const key = await ask('mesh-key-location', isKeyLocation).catch(() => undefined)
-  const hasKey = meshKey === undefined || (key !== undefined && namedKey(key.file, '/').digest === meshKey.digest)
-  const hasBucket = url === undefined ? !leavesWhenIdle : url === storage?.url
-  if (hasKey && (!storage || (hasBucket && (mode ?? storage.mode) === storage.mode))) return undefined
-  return `the node is too old to use this build’s ${hasKey ? 'storage settings' : 'mesh key'}; run \`hg node stop\``
 }

@@ -4,7 +4,7 @@ import { agentFolders, connectToAgent } from '../../base/launcher/agent-connecti
 import { LAUNCHER_SILENCE_MS } from '../../base/limits/limits.ts'
 import { serveAgent } from '../../launcher/serve-agent.ts'
 import { isForWindows, TARGET_VARIABLE, type Target } from '../../toolchain/targets.ts'
-import { AgentError, type AskAgent } from '../agent-client.ts'
+import type { AskAgent } from '../agent-client.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import type { EnsuredNode } from '../nodes/ensure-node.ts'
 import type { Ending } from './run-command.ts'
@@ -37,7 +37,7 @@ export async function compileAtPeers(clock: Clock, call: PeerCompile): Promise<E
   throw lost
 }
 
-/** A nonexistent compiler path, so that an older node that ignores the target cannot use the local compiler. */
+/** The call has no local compiler. */
 const NO_COMPILER = '/hybridgrid/no-compiler'
 
 const isMakers = fields({ makers: list(text, Number.POSITIVE_INFINITY) })
@@ -64,11 +64,7 @@ export async function requirePeerForTarget(
   }
   const until = clock.now() + (node.startedByUs ? DISCOVERY_MS : 0)
   for (;;) {
-    const found = await ask('program-makers', isMakers, { target: name }).catch((error: unknown) => {
-      if (!(error instanceof AgentError) || error.reason.code !== 'AGENT_REFUSED') throw error
-      const why = `the local node runs an older version that cannot build for ${name}`
-      throw new CommandError(EXIT.failed, why, 'run `hg node stop`, and try again')
-    })
+    const found = await ask('program-makers', isMakers, { target: name })
     if (found !== undefined && found.makers.length > 0) return
     if (clock.now() >= until) break
     await clock.sleep(POLL_MS)

@@ -18,7 +18,7 @@ import { HG_COMMANDS } from '../equivalents.ts'
 import { CommandError, EXIT, printError } from '../exit-codes.ts'
 import { askNetworks, openMeshLine } from '../network-notices.ts'
 import type { EnsuredNode } from '../nodes/ensure-node.ts'
-import { olderNodeNotice } from '../nodes/older-node.ts'
+import { otherVersionNotice } from '../nodes/other-version.ts'
 import type { Terminal } from '../terminal/terminal.ts'
 import { counted } from '../terminal/wording.ts'
 import { type RoutedBuild, routedBuild } from '../wrappers/build-environment.ts'
@@ -124,7 +124,7 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   }
   const unclear = unclearRemote(Object.entries(env))
   if (unclear !== undefined) report(`compiling locally because ${unclear}`)
-  if (!allowsRemote(Object.entries(env))) env = { ...env, HG_REMOTE: 'off' } // Older nodes know only this spelling.
+  if (!allowsRemote(Object.entries(env))) env = { ...env, HG_REMOTE: 'off' } // Launchers know only this spelling.
   const route = routing(components, init, call.command)
   const obstacle = whyNoNode(init)
   const node: BuildNode =
@@ -147,7 +147,8 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   if (call.elsewhere !== undefined) await requirePeerForTarget(components, call.elsewhere, node)
   if (call.tools !== undefined) report(`building with ${formatAssignments(call.tools)}`)
   if (node.kind === 'none') {
-    const why = obstacle === UNDER_TRACER ? obstacle : `no node could be started: ${node.why}`
+    if (node.isOtherRelease) env = { ...env, HG_REMOTE: 'off' } // That node may still serve some launchers.
+    const why = obstacle === UNDER_TRACER || node.isOtherRelease ? node.why : `no node could be started: ${node.why}`
     if (isOff(env.HG_FALLBACK)) throw new CommandError(EXIT.noNode, why, 'see `hg doctor`')
     report(node.late ? `compiling locally until the node responds: ${node.why}` : `compiling locally because ${why}`)
   } else if (env.HG_VERBOSE !== undefined) {
@@ -158,8 +159,8 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   const unsafe =
     node.kind === 'running' ? await unsafeNode(node.status, { ...init, env, unfit: node.unfit }) : undefined
   if (unsafe !== undefined) {
-    env = { ...env, ...unsafe.variables }
-    report(`compiling locally because ${unsafe.why}`)
+    env = { ...env, HG_REMOTE: 'off' }
+    report(`compiling locally because ${unsafe}`)
   }
   const invalid = whyInvalid({ url: env.HG_CACHE_REMOTE || undefined, mode: env.HG_CACHE_REMOTE_MODE || undefined })
   if (invalid !== undefined) report(`using no storage because ${invalid}`)
@@ -168,7 +169,7 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   const showsNotices = isOpen && printsMessages({ ...init, env }, call.command)
   const networks = showsNotices ? await askNetworks(components.ask, 'network-news') : undefined
   if (networks !== undefined) report(openMeshLine(networks))
-  const notice = node.kind === 'none' ? undefined : olderNodeNotice(node.status, init)
+  const notice = node.kind === 'none' ? undefined : otherVersionNotice(node.status, init)
   if (notice !== undefined) report(notice)
   if (call.elsewhere !== undefined && isCompilerName(call.command[0] ?? '')) {
     const announcesPlace = announcesLocation({ ...init, env }, call.command)
@@ -358,7 +359,7 @@ function remember(
     () => undefined,
   )
   const typed = { args: argv, cwd, env: assignments(calledWith), started }
-  if (build !== undefined) ask('remember-build', isAnything, { ...build, typed }).catch(() => undefined) // Older nodes lack this query.
+  if (build !== undefined) ask('remember-build', isAnything, { ...build, typed }).catch(() => undefined)
 }
 
 function attempt<T>(work: () => T, onError: (why: string) => void): T | undefined {

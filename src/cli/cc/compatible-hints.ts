@@ -1,5 +1,4 @@
 import type { UnfitReason } from '../../sandbox/sandbox-proof.ts'
-import { isClang } from '../../scheduler/peers/offered-version.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
 import { COMPATIBLE_TERMS, OPT_IN } from '../../tools/cc/compatible/opt-in.ts'
 import {
@@ -8,6 +7,7 @@ import {
   type ProbeListing,
   type ProbeStatus,
 } from '../../tools/cc/compatible/probe-listing.ts'
+import { isClang } from '../../tools/cc/toolchain/llvm-version.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { listed } from '../terminal/wording.ts'
 import { installClang } from './install-clang.ts'

@@ -1,11 +1,11 @@
 import { statSync } from 'node:fs'
 import { ifThere } from '../../base/files/if-there.ts'
-import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import type { AskAgent } from '../agent-client.ts'
 import type { Command } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { notStarted } from '../nodes/detach.ts'
 import { logFile } from '../nodes/log-file.ts'
+import { type FrozenStatus, isFrozenStatus } from '../nodes/other-version.ts'
 import { processAlive } from '../nodes/processes.ts'
 import { isRestartAnswer } from '../nodes/restart.ts'
 import { isRunningSettings } from '../nodes/settings-answers.ts'
@@ -18,7 +18,7 @@ export const nodeRestart: Command = {
   notes: 'The node keeps its options and environment, and stays in its terminal, in the background or in its service.',
   flags: [],
   run: async (_call, { ask, clock, terminal, interrupted }) => {
-    const before = await ask('status', isNodeStatus)
+    const before = await ask('status', isFrozenStatus)
     if (before === undefined) throw noNode()
     const log = logFile(before.home)
     const logStart = ifThere(() => statSync(log).size) ?? 0
@@ -29,7 +29,7 @@ export const nodeRestart: Command = {
     }
     while (processAlive(before.pid) && !interrupted.aborted) {
       await clock.sleep(POLL_MS)
-      const status = await ask('status', isNodeStatus).catch(() => undefined) // It is stopping or starting.
+      const status = await ask('status', isFrozenStatus).catch(() => undefined) // It is stopping or starting.
       if (!status?.httpPort || status.startedAt === before.startedAt) continue
       terminal.err(`node ${status.name} has restarted, with version ${status.version}\n`)
       for (const line of await takenPorts(ask, status)) terminal.err(`  ${line}\n`)
@@ -40,8 +40,8 @@ export const nodeRestart: Command = {
 }
 
 /** A line for each port that the node has had to choose by itself. */
-async function takenPorts(ask: AskAgent, { port, httpPort }: NodeStatus): Promise<readonly string[]> {
-  const settings = await ask('settings', isRunningSettings).catch(() => undefined) // Older nodes lack this query.
+async function takenPorts(ask: AskAgent, { port, httpPort }: FrozenStatus): Promise<readonly string[]> {
+  const settings = await ask('settings', isRunningSettings).catch(() => undefined) // It may still be of another release.
   return Object.entries({ port, 'http-port': httpPort }).flatMap(([key, used]) => {
     const wanted = settings?.find(({ name }) => name === key)?.value
     return wanted && wanted !== used ? `${key} ${wanted} is taken, so it uses ${used}` : []

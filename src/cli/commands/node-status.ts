@@ -2,6 +2,7 @@ import { unavailableLabel } from '../../status/machine-jobs.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { type Command, JSON_FLAG } from '../command.ts'
 import { EXIT, noNode } from '../exit-codes.ts'
+import { type FrozenStatus, isFrozenStatus } from '../nodes/other-version.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { factTable, type TableCell } from '../terminal/text-table.ts'
 import { counted, dayAndTime, duration } from '../terminal/wording.ts'
@@ -11,12 +12,24 @@ export const nodeStatusCommand: Command = {
   summary: 'show this machine’s node',
   flags: [JSON_FLAG],
   run: async ({ flags }, { ask, clock, env, terminal }) => {
-    const status = await ask('status', isNodeStatus)
+    const status = await ask('status', isFrozenStatus)
     if (status === undefined) throw noNode()
-    const table = () => statusTable(status, clock.wallTime(), paintFor(terminal.columns, env))
+    const paint = paintFor(terminal.columns, env)
+    const table = () =>
+      isNodeStatus(status)
+        ? statusTable(status, clock.wallTime(), paint)
+        : factTable(frozenFacts(status, clock.wallTime()), paint)
     terminal.out(flags.json === true ? `${JSON.stringify(status)}\n` : table())
     return EXIT.ok
   },
+}
+
+function frozenFacts({ name, version, startedAt, pid }: FrozenStatus, now: number): readonly [string, TableCell][] {
+  return [
+    ['name', name],
+    ['version', version],
+    ['up', `${duration(now - startedAt)} (process ${pid})`],
+  ]
 }
 
 /** Formats the output of `hg node status`. `now` is in milliseconds since 1970. */
@@ -24,10 +37,7 @@ export function statusTable(status: NodeStatus, now: number, paint: Paint = PLAI
   const until = status.pausedUntil ? ` until ${dayAndTime(status.pausedUntil, now)}` : ''
   const shared = status.sharesCores ? ' (another user’s node offers this machine’s cores)' : ''
   const facts: readonly (readonly [string, TableCell])[] = [
-    ['name', status.name],
-    ['id', status.id],
-    ['version', status.version],
-    ['up', `${duration(now - status.startedAt)} (process ${status.pid})`],
+    ...frozenFacts(status, now).toSpliced(1, 0, ['id', status.id]),
     [
       'slots',
       `${unavailableLabel(status) ?? status.slots}${until}${shared}, ${status.running} running, ${status.queued} waiting`,

@@ -1,8 +1,8 @@
 import { ifThere } from '../../base/files/if-there.ts'
-import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { isAnything, isSilence } from '../agent-client.ts'
 import type { Command, Context } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'
+import { type FrozenStatus, isFrozenStatus } from '../nodes/other-version.ts'
 import { hasEnded } from '../nodes/processes.ts'
 import { startingNode } from '../nodes/starting-node.ts'
 
@@ -20,7 +20,7 @@ export const nodeStop: Command = {
   run: async (_call, context) => {
     let ended: string | undefined
     for (;;) {
-      const status = await withRetries(context, () => context.ask('status', isNodeStatus))
+      const status = await withRetries(context, () => context.ask('status', isFrozenStatus))
       const pid = status?.pid ?? (await startingNode(context))
       if (pid === undefined) break
       ended = await endNode(context, pid, status)
@@ -34,7 +34,7 @@ export const nodeStop: Command = {
 }
 
 /** Stops the node and waits for it to exit. Returns its description for messages. */
-async function endNode(context: Context, pid: number, status: NodeStatus | undefined): Promise<string> {
+async function endNode(context: Context, pid: number, status: FrozenStatus | undefined): Promise<string> {
   const { ask, clock, terminal } = context
   const node = status === undefined ? 'the node that was starting' : `node ${status.name}`
   // A node that is still starting handles the signal once it has started.

@@ -34,7 +34,7 @@ export const peers: Command = {
     const show = async () => {
       const workers = await ask('peers', isWorkerList)
       if (workers === undefined) throw noNode()
-      const unreached = (await ask('unreached-peers', isUnreachedList).catch(() => undefined)) ?? [] // Older nodes lack this query.
+      const unreached = (await ask('unreached-peers', isUnreachedList).catch(() => undefined)) ?? []
       const distrusted = (await ask('distrusted-peers', isDistrustList).catch(() => undefined)) ?? []
       const untrusted = untrustedNotice((await askNetworks(ask)) ?? [])
       const lost = await askLost(ask)
@@ -129,7 +129,7 @@ function rowOf(worker: WorkerStatus, paint: Paint): readonly TableCell[] {
   const { name, version, arch, os, slots, running, failing, load, latencyMs, role, self } = worker
   return [
     { text: `${name}${self ? ' *' : ''}`, paint: paint.strong },
-    version ?? '-',
+    version,
     arch,
     os,
     failing === true

@@ -126,7 +126,7 @@ function settingLines(settings: Settings): readonly string[] {
 function workerLines(worker: WorkerStatus): readonly string[] {
   const { name, self, version, os, arch, slots, role, sandboxed, failing, foundBy, upMs, toolchains } = worker
   const facts = [
-    `version ${version ?? '0.1'}`,
+    `version ${version}`,
     `${os} ${arch}`,
     `${slots} slots`,
     role,

@@ -26,7 +26,8 @@ import { currentFolder } from '../current-folder.ts'
 import { faultyNotice } from '../faulty-notice.ts'
 import { askNetworks, namesOf, untrustedNotice } from '../network-notices.ts'
 import { settingsWarnings } from '../nodes/node-settings.ts'
-import { launcherFile, nativeRemedy, packageFolder } from '../package-folder.ts'
+import { isFrozenStatus, isUsable, otherVersionNotice } from '../nodes/other-version.ts'
+import { launcherFile, nativeRemedy, packageFolder, packageVersion } from '../package-folder.ts'
 import { byteSize, counted } from '../terminal/wording.ts'
 import { launcherProgram } from '../wrappers/launcher-program.ts'
 import type { Check, CheckContext, Diagnosis, Finding } from './diagnosis.ts'
@@ -99,7 +100,6 @@ async function checkCompiler({ env, ask }: CheckContext): Promise<Diagnosis> {
     const version = await firstLineOf(name, ['--version'], env)
     if (version === undefined) continue
     await identifyCompilers(ask)
-    // Version 0.1 lacks this query.
     const [trouble, ...others] = (await ask('unidentified-compilers', isUnidentifiedList).catch(() => undefined)) ?? []
     if (trouble === undefined) return ok(`${name} is ${version}`)
     const more = others.length === 0 ? '' : ` (and ${counted(others.length, 'other')})`
@@ -133,6 +133,9 @@ function ofTool({ name, run }: ToolCheck): Check {
 
 async function checkAgent({ ask, stateDirectory }: CheckContext): Promise<Diagnosis> {
   try {
+    const node = await ask('status', isFrozenStatus)
+    if (node !== undefined && !isUsable(node, packageVersion))
+      return bad('builds do not use the running node', otherVersionNotice(node, { version: packageVersion }) ?? '')
     const status = await ask('status', isNodeStatus)
     if (status?.unsafe) return bad(`node ${status.name} sends nothing to other machines`, status.unsafe)
     if (status !== undefined) return ok(`node ${status.name} answers (process ${status.pid})`)
@@ -158,7 +161,7 @@ async function checkMemory({ ask }: CheckContext): Promise<Diagnosis> {
 }
 
 async function checkPorts({ ask, settings }: CheckContext): Promise<Diagnosis> {
-  const status = await ask('status', isNodeStatus).catch(() => undefined)
+  const status = await ask('status', isFrozenStatus).catch(() => undefined)
   if (status !== undefined)
     return ok(`the node uses ${status.port} for other nodes and ${status.httpPort} for its web page`)
   const taken = [
@@ -238,7 +241,7 @@ async function checkNetwork({ ask }: CheckContext): Promise<readonly Diagnosis[]
   ]
 }
 
-/** Reports the compiles that failed on a peer and then succeeded locally. Older nodes lack this query. */
+/** Reports the compiles that failed on a peer and then succeeded locally. */
 async function checkPeerFailures({ ask }: Pick<CheckContext, 'ask'>): Promise<readonly Diagnosis[]> {
   const failures = (await ask('peer-failures', isPeerFailureList).catch(() => undefined)) ?? []
   return failures.map(({ peer, compiler, count, source, message }) => ({
@@ -252,7 +255,7 @@ async function checkPeerFailures({ ask }: Pick<CheckContext, 'ask'>): Promise<re
 
 /** Reports each peer that has given a wrong result. */
 async function checkQuarantine({ ask }: CheckContext): Promise<readonly Diagnosis[]> {
-  const faulty = (await ask('faulty-peers', isFaultyList).catch(() => undefined)) ?? [] // Older nodes lack this query.
+  const faulty = (await ask('faulty-peers', isFaultyList).catch(() => undefined)) ?? []
   return faulty.map(faultyNotice).map(({ problem, hint }) => ({ verdict: 'warn', found: problem, todo: hint }))
 }
 

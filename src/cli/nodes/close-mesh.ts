@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { HybridgridError } from '../../base/errors.ts'
 import { userId } from '../../base/system/user-id.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
-import { AgentError, type AskAgent, agentOf } from '../agent-client.ts'
+import { type AskAgent, agentOf } from '../agent-client.ts'
 import type { Context } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { localServicePlan } from '../service/service.ts'
@@ -17,7 +17,6 @@ import {
   keyLocation,
 } from './key-change.ts'
 import { nodeSettings } from './node-settings.ts'
-import { endIdleNode } from './older-node.ts'
 import { processAlive } from './processes.ts'
 import { meshKeyFile } from './settings-files.ts'
 import { startingNode } from './starting-node.ts'
@@ -44,11 +43,7 @@ export async function closableNode(context: Context): Promise<ClosableNode> {
   }
   if (status === undefined) return stoppedNode(context)
   const { meshKey: configured } = await nodeSettings({}, context)
-  const node = await runningNode(context, status).catch(async (error: unknown) => {
-    if (!(error instanceof AgentError && error.reason.code === 'AGENT_REFUSED')) throw error
-    if (await endIdleNode(context, status)) return stoppedNode(context)
-    throw new CommandError(EXIT.failed, `node ${status.name} is too old for invitations`, RESTART_HINT)
-  })
+  const node = await runningNode(context, status)
   if ([undefined, node.file, meshKeyFile(context.stateDirectory)].includes(configured)) return node
   throw new CommandError(EXIT.failed, `node ${status.name} was not started with the key ${configured}`, RESTART_HINT)
 }

@@ -5,7 +5,7 @@ import { STARTED_BY_BUILD } from '../../status/node-fit.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { isSilence } from '../agent-client.ts'
 import { type DetachComponents, type DetachInit, startDetached, untilReady } from './detach.ts'
-import { endIdleNode, isOlder } from './older-node.ts'
+import { endIdleNode, type FrozenStatus, isFrozenStatus, isUsable, otherVersionNotice } from './other-version.ts'
 import { processAlive } from './processes.ts'
 import { nodeStarting, startsNode } from './start-lock.ts'
 
@@ -17,6 +17,8 @@ export type EnsuredNode =
       readonly why: string
       /** A node exists but is not responding yet; later compiles will use it once it does. */
       readonly late: boolean
+      /** A node of another release is running, which only the user may restart. */
+      readonly isOtherRelease?: true
     }
 
 /** A node started by `hgbuild` exits after this long without work: enough to span an edit and rebuild. */
@@ -34,26 +36,29 @@ export interface EnsureNodeInit extends Omit<DetachInit, 'flags'> {
   readonly version: string
 }
 
-/**
- * Ensures that a local node is running, replacing an older one if it is idle. Never rejects: builds work without one.
- */
+/** Ensures that a local node is running, replacing an idle one of another version. Never rejects: builds work without one. */
 export async function ensureNode(components: DetachComponents, init: EnsureNodeInit): Promise<EnsuredNode> {
   const { ask, clock } = components
   try {
-    const status = await ask('status', isNodeStatus)
-    const stays =
-      status !== undefined && !(isOlder(status.version, init.version) && (await endIdleNode(components, status)))
-    if (stays) return { kind: 'running', status, startedByUs: false }
+    const status = await ask('status', isFrozenStatus)
+    const stays = status !== undefined && (status.version === init.version || !(await endIdleNode(components, status)))
+    if (stays) return found(status, init)
     const started = await withDeadline(clock, NODE_START_MS, undefined, (signal) => start(components, init, signal))
     return { kind: 'running', status: started, startedByUs: true }
   } catch (error) {
     // Another `hgbuild` may have started one first.
-    const status = await ask('status', isNodeStatus).catch(() => undefined)
-    if (status !== undefined) return { kind: 'running', status, startedByUs: false }
+    const status = await ask('status', isFrozenStatus).catch(() => undefined)
+    if (status !== undefined) return found(status, init)
     if (error instanceof DeadlineError) return { kind: 'none', why: 'it is still starting', late: true }
     const late = isSilence(error)
     return { kind: 'none', why: messageOf(error).split('\n')[0] ?? '', late }
   }
+}
+
+function found(status: FrozenStatus, { version }: EnsureNodeInit): EnsuredNode {
+  if (isUsable(status, version) && isNodeStatus(status)) return { kind: 'running', status, startedByUs: false }
+  const why = otherVersionNotice(status, { version }) ?? `node ${status.name} gave an invalid status`
+  return { kind: 'none', why, late: false, isOtherRelease: true }
 }
 
 /** Starts a node, or waits for one that is already starting: every compile of a build may get here at once. */

@@ -15,7 +15,7 @@ import { stateFile } from '../../base/state/state-files.ts'
 import type { Starter } from '../../node/networks/network-trust.ts'
 import type { RunningNode } from '../../node/running-node.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
-import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
+import type { NodeStatus } from '../../status/snapshot.ts'
 import { KnownBuilds } from '../build/known-builds.ts'
 import { prepareCodeCache, pruneCodeCache } from '../code-cache.ts'
 import type { CommandCall, Context } from '../command.ts'
@@ -25,6 +25,7 @@ import { otherOwner, ownerMarker } from './directory-owner.ts'
 import { keyAnswers } from './key-change.ts'
 import { logFile } from './log-file.ts'
 import { nodeBanner } from './node-banner.ts'
+import { isFrozenStatus } from './other-version.ts'
 import { answerRestart, replaceProcess } from './restart.ts'
 import { LIVE_SETTINGS, settingsAnswers } from './settings-answers.ts'
 import { startsNode, withStartLock } from './start-lock.ts'
@@ -137,7 +138,7 @@ export async function runNode(
 
 /** Throws `CommandError` if a node is already running with this state directory. */
 export async function refuseSecond({ ask, stateDirectory }: Pick<Context, 'ask' | 'stateDirectory'>): Promise<void> {
-  const status = await ask('status', isNodeStatus)
+  const status = await ask('status', isFrozenStatus)
   if (status !== undefined) throw alreadyRunning(status, stateDirectory)
 }
 

@@ -96,12 +96,6 @@ export async function prepareProgram(
 /** The peer compiles and links a program with its own compiler and libraries. */
 export async function checkTarget({ workspace, peer, prefix, marker, signal }: PeerCheck): Promise<Cell> {
   const { id, name } = peer
-  if (peer.version === null) {
-    return fail({
-      reason: `${name} runs hybridgrid 0.1, which has no \`--target\``,
-      remedy: `upgrade hybridgrid on ${name}`,
-    })
-  }
   const file = `${prefix}target`
   workspace.write(`${file}.c`, helloSource(marker))
   let firstProblem: Problem | undefined

@@ -1,5 +1,5 @@
+import assert from 'node:assert'
 import type { WorkerStatus } from '../../status/snapshot.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
 import { compilerName, findLocalCompiler, type LocalCompiler } from './local-compiler.ts'
 import { latecomerColumn, noPeers, unreachedColumns } from './mesh-checks.ts'
 import { countCells, type PeerReport, type Problem, platformName, type Report } from './report.ts'
@@ -92,11 +92,7 @@ async function survey({ clock, node }: TestPeersComponents, signal: AbortSignal)
     const unreached = await node.search()
     const workers = await node.workers()
     const self = workers.find((worker) => worker.self)
-    // A node without this field also ignores HG_PEER, and would send each compile wherever it likes.
-    if (self?.foundBy === undefined) {
-      const message = `the running node (version ${node.status.version}) is too old for \`hg selftest\``
-      throw new CommandError(EXIT.failed, message, 'restart it: `hg node stop`, then `hg node start`')
-    }
+    assert(self !== undefined, 'a node lists itself')
     const peers = workers.filter((worker) => !worker.self)
     if ((peers.length > 0 && self.upMs >= GATHERING_MS) || clock.now() >= until) return { self, peers, unreached }
     await clock.sleep(SEARCH_PAUSE_MS, signal)

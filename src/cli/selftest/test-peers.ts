@@ -110,7 +110,7 @@ export async function testPeers(
     name: peer.name,
     id: peer.id,
     platform: platformName(peer),
-    version: peer.version ?? null,
+    version: peer.version,
     checks: fillColumn(cells, rest ?? skip(peerLost(peer.name))),
   }))
 }

@@ -5,9 +5,9 @@ import { ifThere } from '../../base/files/if-there.ts'
 import { makeFolder } from '../../base/files/make-folder.ts'
 import { userHome } from '../../base/state/state-folder.ts'
 import { databaseHome } from '../../base/system/user-home.ts'
-import { isNodeStatus } from '../../status/snapshot.ts'
 import type { Context } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
+import { isFrozenStatus } from '../nodes/other-version.ts'
 import { type ServicePlan, type Step, servicePlan } from './service-plan.ts'
 import type { ServiceProgram } from './service-program.ts'
 import { windowsAccount } from './windows-task.ts'
@@ -94,7 +94,7 @@ export async function serviceState(plan: ServicePlan, context: ServiceContext): 
 }
 
 async function isRunning({ isActive }: ServicePlan, { env, ask }: ServiceContext): Promise<boolean> {
-  if (isActive === undefined) return (await ask('status', isNodeStatus).catch(() => undefined)) !== undefined
+  if (isActive === undefined) return (await ask('status', isFrozenStatus).catch(() => undefined)) !== undefined
   const { status, stdout } = run(isActive.command, env)
   return status === 0 && (isActive.output?.test(stdout) ?? true)
 }

@@ -57,8 +57,6 @@ export interface ProgramFile {
 /** A project's own files, for a peer that compiles and links them with its own compiler, headers and libraries. */
 export interface ProjectShipment extends ProgramInputs, Pick<ProgramRequest, 'target' | 'tool'> {
   readonly kind: 'project'
-  /** Whether the peer can ask for just the files that it lacks. */
-  readonly byDigest: boolean
 }
 
 /** A command for a worker, without its inputs. */
@@ -124,11 +122,11 @@ export async function sendTree(
 export async function sendProject(
   session: MeshSession,
   { args, cwd, env, outputs }: RemoteRequest,
-  { target, tool, folders, files, byDigest }: ProjectShipment,
+  { target, tool, folders, files }: ProjectShipment,
   signal: AbortSignal,
 ): Promise<CompileEnd> {
   const contents = files.map(({ bytes }) => bytes)
-  const isInline = !byDigest || contents.reduce((sum, { length }) => sum + length, 0) <= SOURCE_IN_REQUEST_MAX_BYTES
+  const isInline = contents.reduce((sum, { length }) => sum + length, 0) <= SOURCE_IN_REQUEST_MAX_BYTES
   const packed = isInline ? await compress(Buffer.concat(contents)) : new Uint8Array()
   const named = files.map(({ path, bytes }) => ({
     path,

@@ -5,7 +5,6 @@ import type { LauncherHello } from '../../execution/calls/launcher-connection.ts
 import { overdueMs } from '../../execution/executors/race.ts'
 import type { PlanningComponents } from '../../execution/planning/components.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import { offeredLlvmMajor } from '../../scheduler/peers/offered-version.ts'
 import type { DispatchJob, Lease } from '../../scheduler/placing/dispatcher.ts'
 import { EarlyCompile, type GuessedJob, planGuess } from '../speculation/early-compile.ts'
 import type { PastCompile } from './past-compile.ts'
@@ -99,7 +98,7 @@ export async function peersFor(
     const identical = toolchains.find(({ id }) => id === action.command.toolchain)
     if (identical === undefined)
       return toolchains.some(
-        (each) => offeredLlvmMajor(each) && action.alternatives?.some(({ toolchain }) => toolchain === each.id),
+        (each) => each.llvmMajor && action.alternatives?.some(({ toolchain }) => toolchain === each.id),
       )
     if (remote?.actionFor(action, peer) !== undefined) return true // It takes the input tree.
     return ahead.isExactAsText(identical.version)

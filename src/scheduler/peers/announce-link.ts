@@ -14,13 +14,6 @@ export interface AnnounceLinkComponents {
   readonly mesh: Pick<Mesh, 'open'>
 }
 
-/** An announcement for one peer. */
-export interface OutgoingAnnouncement {
-  readonly announcement: Announcement
-  /** Whether the peer accepts just the fields that changed. Version 0.1.0 needs all of them each time. */
-  readonly takesChanges: boolean
-}
-
 /** The abort reason of a link that was stopped. */
 const STOPPED = new Error('the link was stopped')
 const STUCK = new Error(`the peer took no frame for ${ANNOUNCE_WRITE_MS} ms`)
@@ -31,7 +24,7 @@ const STUCK = new Error(`the peer took no frame for ${ANNOUNCE_WRITE_MS} ms`)
 export class AnnounceLink {
   readonly #components: AnnounceLinkComponents
   readonly #peer: PeerId
-  readonly #pending = new Latest<OutgoingAnnouncement>()
+  readonly #pending = new Latest<Announcement>()
   readonly #stopping = new AbortController()
   readonly #loop: Promise<void>
   /** A frame that the peer has not taken yet, and since when. */
@@ -47,8 +40,8 @@ export class AnnounceLink {
    * Queues an announcement in place of any unsent one. A peer that reads nothing for ANNOUNCE_WRITE_MS gets a new
    * session.
    */
-  offer(outgoing: OutgoingAnnouncement): void {
-    this.#pending.offer(outgoing)
+  offer(announcement: Announcement): void {
+    this.#pending.offer(announcement)
     const { session, since = Number.POSITIVE_INFINITY } = this.#writing ?? {}
     // Checked here, because a timer for each frame would cost more than the frame.
     if (this.#components.clock.now() - since >= ANNOUNCE_WRITE_MS) session?.abort(STUCK)
@@ -84,8 +77,8 @@ export class AnnounceLink {
     let before: Announcement | undefined
     try {
       while (before?.unavailable !== 'leaving') {
-        const { announcement, takesChanges } = await this.#pending.take(stopping)
-        const frame = encodeAnnouncement(announcement, takesChanges ? before : undefined)
+        const announcement = await this.#pending.take(stopping)
+        const frame = encodeAnnouncement(announcement, before)
         before = announcement
         this.#writing = { session, since: clock.now() }
         await session.write(frame, stopping)

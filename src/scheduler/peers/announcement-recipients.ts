@@ -8,9 +8,8 @@ import {
 } from '../../base/limits/idle-limits.ts'
 import { ANNOUNCE_INTERVAL_MS, PEERS_MAX } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
-import type { Announcement, NodeDescription } from '../../protocols/announcement.ts'
+import type { NodeDescription } from '../../protocols/announcement.ts'
 import type { Mesh, PeerId } from '../../protocols/mesh.ts'
-import { knowsToolOf } from '../../protocols/older-peers.ts'
 import { AnnounceLink } from './announce-link.ts'
 import type { LoadInterest } from './load-interest.ts'
 import type { PeerTable } from './peer-table.ts'
@@ -119,20 +118,8 @@ export class AnnouncementRecipients {
     for (const recipient of recipients) {
       const announcement = this.#needsEveryBeat(recipient.peer) ? soon : later
       recipient.dueAt = now + announcement.nextMs
-      recipient.link.offer({
-        announcement: this.#suitedTo(recipient.peer, announcement),
-        takesChanges: this.#honoursPauses(recipient.peer),
-      })
+      recipient.link.offer(announcement)
     }
-  }
-
-  /** Offers a peer no toolchain that it cannot run. */
-  #suitedTo(peer: PeerId, announcement: Announcement): Announcement {
-    const known = this.#components.peers.get(peer)?.announcement ?? {}
-    const shipsToolchains = announcement.shipsToolchains.filter(({ driver }) => knowsToolOf(known, driver))
-    return shipsToolchains.length < announcement.shipsToolchains.length
-      ? { ...announcement, shipsToolchains }
-      : announcement
   }
 
   #audience(audience: AnnouncementAudience): readonly Recipient[] {
@@ -150,19 +137,10 @@ export class AnnouncementRecipients {
     return now - this.#activeAt >= MESH_IDLE_AFTER_MS
   }
 
-  /** Whether a peer gets every heartbeat, because it is building or has jobs on this node. */
+  /** Whether a peer gets every heartbeat, because it is building, has jobs on this node, or has not announced itself yet. */
   #needsEveryBeat(peer: PeerId): boolean {
     const { clients, peers } = this.#components
-    const isAttentive = peers.get(peer)?.announcement.attentive ?? false
-    return isAttentive || clients.has(peer) || !this.#honoursPauses(peer)
-  }
-
-  /**
-   * Whether a peer honours `nextMs`. Version 0.1.0 does not, and a peer that has not announced itself may be that
-   * version.
-   */
-  #honoursPauses(peer: PeerId): boolean {
-    return this.#components.peers.get(peer)?.announcement.nextMs !== undefined
+    return (peers.get(peer)?.announcement.attentive ?? true) || clients.has(peer)
   }
 }
 

@@ -112,7 +112,7 @@ export class PeerTable {
     const entry = this.#enter(peer)
     if (entry === undefined) return false
     const joins = !this.#joined(entry)
-    const silenceMs = Math.min(announcement.nextMs ?? 0, ANNOUNCE_RESTING_MAX_MS) - ANNOUNCE_INTERVAL_MS
+    const silenceMs = Math.min(announcement.nextMs, ANNOUNCE_RESTING_MAX_MS) - ANNOUNCE_INTERVAL_MS
     Object.assign(entry, { announcement, heardAt: this.#now() + Math.max(0, silenceMs), quiet: false })
     if (this.#joined(entry)) this.#notify(joins ? 'joined' : 'changed', peer)
     return true

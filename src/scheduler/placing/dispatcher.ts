@@ -11,7 +11,6 @@ import {
   canRun,
   expectedMs,
   FAR_SLOWER,
-  freeSlots,
   isPreemptible,
   JOB_KINDS,
   type LocalPlacement,
@@ -150,11 +149,9 @@ export class Dispatcher {
     return demandOf(examples, this.peers(), { relativeSpeed: this.#components.relativeSpeeds.local })
   }
 
-  /** Whether a peer that `suits` lends idle slots, now or when it has some. Version 0.1.0 cannot preempt, and never does. */
+  /** Whether a peer that `suits` lends idle slots, now or when it has some. */
   hasLender(suits: DispatchJob['suits'] = () => true): boolean {
-    return this.#components.peers
-      .schedulable()
-      .some(({ id, announcement }) => announcement.ahead !== undefined && suits(id))
+    return this.#components.peers.schedulable().some(({ id }) => suits(id))
   }
 
   /** How many compiles with this toolchain all peers together run at once. */
@@ -337,7 +334,7 @@ export class Dispatcher {
       keepsSlot,
       expectedMs: expectedMs(peer, job.costMs),
       waits: () => held.position() >= capacity(peer),
-      refused: () => this.#loads.noteRefusal(id, freeSlots(peer) > peer.lent ? 'nothing' : 'slots'),
+      refused: () => this.#loads.noteRefusal(id),
       release: () => {
         this.#yielding.delete(lease)
         if (held.release()) this.#serve()

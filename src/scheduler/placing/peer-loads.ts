@@ -4,7 +4,6 @@ import { AHEAD_PEER_REST_MS } from '../../base/limits/ahead-limits.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
 import type { AnnouncedToolchain, Announcement } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import { offeredLlvmMajor } from '../peers/offered-version.ts'
 import type { KnownPeer } from '../peers/peer-table.ts'
 import type { PeerToolchains } from './compatible-terms.ts'
 import type { JobCosts } from './job-costs.ts'
@@ -20,8 +19,8 @@ export interface PlacementPeer extends PeerToolchains {
   readonly loadByOthers: number
   /** Free slots that run compiles ahead, which would have to be preempted. */
   readonly lent: number
-  /** What it offers to jobs that it can preempt: idle slots, and also places in its queue. */
-  readonly lends: 'nothing' | 'slots' | 'queue'
+  /** Whether it takes jobs that it can preempt. */
+  readonly lends: boolean
   /** The number of our jobs that it has. */
   readonly inFlight: number
   /** How many of them are guesses that still wait there. The peer serves a call before these. */
@@ -64,8 +63,6 @@ interface Held {
   until?: number
 }
 
-/** Workers before 0.4.0 let no guess wait. One that has refused to is not asked again for this long. */
-const NO_QUEUE_MS = 30_000
 /** A job is always expected to need at least this share of its elapsed time again. */
 const UNSURE_SHARE = 0.25
 
@@ -74,7 +71,7 @@ export class PeerLoads {
   readonly #components: PeerLoadsComponents
   /** Our jobs at each peer, and those that ended so recently that its last announcement may still count them. */
   readonly #held = new AgingMap<PeerId, Set<Held>>(PEERS_MAX)
-  readonly #refusals = new AgingMap<PeerId, Pick<PlacementPeer, 'lends'> & { readonly until: number }>(PEERS_MAX)
+  readonly #refusedAt = new AgingMap<PeerId, number>(PEERS_MAX)
   /** Cached by the announced list, which stays the same object until it changes. */
   readonly #toolchainIds = new WeakMap<
     readonly AnnouncedToolchain[],
@@ -103,10 +100,9 @@ export class PeerLoads {
     return { position: () => (isUnderWay(held) ? earlier.filter(isUnderWay).length : 0), release }
   }
 
-  /** A peer has refused a job, so for a while it is assumed to lend no more than this. */
-  noteRefusal(peer: PeerId, lends: PlacementPeer['lends']): void {
-    const until = this.#components.clock.now() + (lends === 'nothing' ? AHEAD_PEER_REST_MS : NO_QUEUE_MS)
-    this.#refusals.set(peer, { lends, until })
+  /** A peer has refused a job that it can preempt, so it gets no other for a while. */
+  noteRefusal(peer: PeerId): void {
+    this.#refusedAt.set(peer, this.#components.clock.now())
   }
 
   /** What placement needs to know of a peer. */
@@ -118,7 +114,7 @@ export class PeerLoads {
     const relativeSpeed = relativeSpeeds.of(id)
     const own = this.#held.get(id)
     let foreign = running + queued
-    let lent = ahead ?? 0
+    let lent = ahead
     let inFlight = 0
     let remainingMs = 0
     let roomBytes = announcement.freeMemoryBytes
@@ -137,7 +133,6 @@ export class PeerLoads {
     }
     const beyondSlots = Math.max(0, foreign) + inFlight - capacity(announcement)
     const waiting = beyondSlots > 0 ? [...(own ?? [])].filter(isUnderWay).slice(-beyondSlots) : []
-    const refusal = this.#refusals.get(id)
     const { toolchains, exactOnly } = this.#idsOf(announcement)
     return {
       id,
@@ -153,8 +148,7 @@ export class PeerLoads {
       failures,
       running: Math.max(0, foreign) + inFlight - queued,
       lent: Math.max(0, lent),
-      // Version 0.1.0 cannot preempt, so builds would wait behind guesses.
-      lends: ahead === undefined ? 'nothing' : refusal !== undefined && now < refusal.until ? refusal.lends : 'queue',
+      lends: now - (this.#refusedAt.get(id) ?? Number.NEGATIVE_INFINITY) >= AHEAD_PEER_REST_MS,
       remainingMs: remainingMs + Math.max(0, foreign) * costs.typicalMs,
       speed: relativeSpeeds.asLocal(id, 1),
       latencyMs: latencyMs(id),
@@ -164,7 +158,7 @@ export class PeerLoads {
   #idsOf({ toolchains, tools }: Announcement): PeerToolchains {
     const known = this.#toolchainIds.get(toolchains)
     if (known !== undefined && known.tools === tools) return known.ids
-    const exactOnly = toolchains.filter((toolchain) => offeredLlvmMajor(toolchain) === undefined)
+    const exactOnly = toolchains.filter(({ llvmMajor }) => llvmMajor === undefined)
     const ids = {
       toolchains: new Set([...toolchains.map(({ id }) => id), ...Object.values(tools ?? {}).flat()]),
       exactOnly: new Set(exactOnly.map(({ id }) => id)),

@@ -1,6 +1,6 @@
+import type { Sha256Hex } from '../../base/data/digest.ts'
 import type { LookupThrottle } from '../../execution/executors/lookup-throttle.ts'
 import type { ToolComponents } from '../../execution/planning/components.ts'
-import type { PeerId } from '../../protocols/mesh.ts'
 import type { Queries } from '../../toolchain/queries.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
 import type { Tolerance } from './calls/invocation.ts'
@@ -18,7 +18,7 @@ import type { CompatibleLedger } from './plans/compatible-ledger.ts'
 import type { LinkCosts } from './plans/link-costs.ts'
 import type { ScannerChecks } from './plans/scanner-checks.ts'
 import type { TreePacker } from './plans/tree-packer.ts'
-import type { Decision, DecisionQuery } from './toolchain/driver-decisions.ts'
+import type { DecisionQuery } from './toolchain/driver-decisions.ts'
 import type { ImplicitOptions } from './toolchain/implicit-options.ts'
 import type { AddedFlags, LinkingCall } from './toolchain/linked-compiles.ts'
 import type { NativeTuning } from './toolchain/native-tuning.ts'
@@ -54,7 +54,7 @@ export interface CcComponents extends ToolComponents {
   readonly compatible?: CompatibleComponents | undefined
   readonly groups?: GroupComponents | undefined
   readonly linkedCompiles: { addedFlags(call: LinkingCall): Promise<AddedFlags | undefined> }
-  readonly driverDecisions: { of(query: DecisionQuery): Promise<Decision | undefined> }
+  readonly driverDecisions: { of(query: DecisionQuery): Promise<Sha256Hex | undefined> }
   readonly nativeTuning: Pick<NativeTuning, 'concrete' | 'asTyped'>
   readonly implicitOptions: Pick<ImplicitOptions, 'plain' | 'withInputs'>
   readonly treePacker: Pick<TreePacker, 'pack' | 'packLocalOnly' | 'mayGoTo' | 'searchPathOf' | 'sharesDebugInfo'>
@@ -67,8 +67,6 @@ export interface CcComponents extends ToolComponents {
   /** Undefined where links are not cached. */
   readonly links?: LinkComponents | undefined
 
-  /** Whether a peer's compilers print diagnostics in the format that they are asked for. Version 0.1.0 does not. */
-  readonly honoursFormat: (peer: PeerId) => boolean
   /** Whether it pays to ask the mesh for the results of local-only actions. */
   readonly localOnlyLookups: LookupThrottle
 }

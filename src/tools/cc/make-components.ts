@@ -6,7 +6,6 @@ import { stateFile } from '../../base/state/state-files.ts'
 import { LookupThrottle } from '../../execution/executors/lookup-throttle.ts'
 import { disk } from '../../inputs/reads.ts'
 import { observerBeside } from '../../observer/observer-program.ts'
-import type { PeerId } from '../../protocols/mesh.ts'
 import type { ClientHost } from '../host.ts'
 import { vouchedFor } from './calls/unlisted-options.ts'
 import { driverQueries } from './compatible/driver-queries.ts'
@@ -97,8 +96,6 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     nativeTuning: new NativeTuning({ drivers, files: disk }),
     implicitOptions: new ImplicitOptions({ clock, drivers, queries, files: disk }),
     localOnlyLookups: new LookupThrottle(),
-    // Version 0.1.0 announces no version.
-    honoursFormat: (peer: PeerId) => peer === self || announcementOf(peer)?.version !== undefined,
     groups: isWindows ? undefined : groupComponents(host),
     links: isWindows ? undefined : linkComponents(host),
   }

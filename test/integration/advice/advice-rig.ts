@@ -8,13 +8,11 @@ import { describeResult, mustRun, runCommand } from '../../lab/command.ts'
 import { refusing, withoutConfinement } from '../../lab/container.ts'
 import { eventually, NotYet } from '../../lab/eventually.ts'
 import { nextFileTime } from '../../lab/file-time.ts'
-import { RUNS_SLOW_TESTS } from '../../lab/slow-tests.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { RUST_PATH } from '../rust/workspace.ts'
-import { buildReleased, releasedMissing } from '../versions/released-program.ts'
 import { ADVICE, patternOf } from './catalogue.ts'
 import { type PickyStorage, startPickyStorage } from './picky-storage.ts'
-import { FUNCTIONS, OLD_RELEASE, type Row } from './row.ts'
+import { FUNCTIONS, type Row } from './row.ts'
 
 const SETTLES_MS = 12_000
 
@@ -23,7 +21,6 @@ export class AdviceRig {
   readonly #folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-advice-')))
   readonly #nodes: LoopbackNode[] = []
   #storage: PickyStorage | undefined
-  #oldRelease: string | undefined
   #rows = 0
   /** Commands that run another one with fewer rights. */
   readonly #prefixes = {
@@ -34,7 +31,6 @@ export class AdviceRig {
   }
 
   async start(): Promise<void> {
-    if (RUNS_SLOW_TESTS && !releasedMissing(OLD_RELEASE)) this.#oldRelease = await buildReleased(OLD_RELEASE)
     this.#storage = await startPickyStorage(this.#folder)
     for (const [name, slots] of Object.entries({ pc: '4', desk: '0' })) {
       const flags = ['--slots', slots, '--ahead', 'off', '--no-sampling']
@@ -55,8 +51,7 @@ export class AdviceRig {
   async stop(): Promise<void> {
     await stopLoopbackNodes(this.#nodes)
     await this.#storage?.stop()
-    for (const folder of [this.#folder, this.#oldRelease])
-      if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
+    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 })
   }
 
   /** Produces a row's situation, sees its advice, follows it, and sees the gain. */
@@ -105,7 +100,6 @@ export class AdviceRig {
       PATH: RUST_PATH,
       NODES: this.#folder,
       ...this.#prefixes,
-      ...(this.#oldRelease && { OLD_BIN: join(this.#oldRelease, 'bin') }),
       COMPILERS: join(this.#folder, 'desk/toolchains.json'),
     }
   }

@@ -1,5 +1,4 @@
 import { SLOW } from '../../lab/slow-tests.ts'
-import { RELEASES } from '../versions/released-program.ts'
 
 /** A situation in which the program gives advice, and how a user follows it. The scripts run in a new directory. */
 export interface Row {
@@ -54,9 +53,6 @@ edit() { echo "int v$(od -An -N4 -tx4 /dev/urandom | tr -d ' ');" >> \${1:-a.c};
 
 /** For rows with several nodes of their own, which take seconds to start and meet. */
 export const OWN_MESH = { hasOwnNodes: true, settles: true, skip: SLOW } as const
-
-/** The version in `$OLD_BIN`, which only slow rows have. It ships compilers, but does not know rustc. */
-export const OLD_RELEASE = RELEASES['0.4.0']
 
 /** Gives `desk` and `pc` the same mesh key. */
 export const KEYS = 'key pc 1; key desk 1'

@@ -69,13 +69,6 @@ export const TOOL_ROWS: readonly Row[] = [
     setUp: `${CRATE}; echo 'fn main() {}' > src/main.rs; program bin/cc 'exec /usr/bin/cc "$@"'`,
     follow: `hg doctor | grep '^ok  *observer'; grep -i 'linker.*script' $(dirname $(command -v hg))/../docs/rust.md`,
   }),
-  row('shipping/too-old', `${NEW_CRATE}; hg doctor`, `${NEW_CRATE}; hg doctor`, {
-    ...OWN_MESH,
-    setUp: `${CRATE}; ${KEYS}; UNDER="env PATH=$OLD_BIN:$PATH" start pc; ${JOIN}`,
-    follow: 'restart pc',
-    gain: /compiled on pc/,
-    skip: SLOW || rustMissing,
-  }),
   row('summary/cargo-variable', cargo('RUSTC_WRAPPER=$PWD/wrapper'), cargo(), {
     ...RUST,
     setUp: WRAPPER,

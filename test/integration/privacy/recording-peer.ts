@@ -130,7 +130,6 @@ const IDLE_WORKER = {
   takesTrees: true,
   makesPrograms: true,
   failing: false,
-  tellsCompilers: false,
   user: undefined,
 } as const
 

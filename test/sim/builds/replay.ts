@@ -121,7 +121,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
   const peers = () => [...workers.values()].map(({ known }) => known())
   const relativeSpeeds = new RelativeSpeeds({
     clock,
-    speedOf: (peer) => speedRatio({ coreSpeed: workers.get(peer)?.speed }, { coreSpeed: 1 }),
+    speedOf: (peer) => speedRatio({ coreSpeed: workers.get(peer)?.speed ?? 0 }, { coreSpeed: 1 }),
   })
   const dispatcher = new Dispatcher({
     ...{ clock, relativeSpeeds, random, localSlots, costs: components.costs },

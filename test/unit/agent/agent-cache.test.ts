@@ -434,28 +434,20 @@ test('a cached result whose diagnostics have another format is compiled again, a
   assert.deepEqual(agent.ended.at(-1)?.miss, { code: 'other-words' })
 })
 
-for (const [whom, heeds, said] of [
-  ['a peer', true, { env: ['LC_ALL=C.UTF-8'], format: { args: [], env: ['LC_ALL=C'] } }],
-  ['a peer of the first version', false, { env: ['LC_ALL=C'], format: undefined }],
-] as const) {
-  test(`${whom} gets the diagnostics format in a form that it understands`, async () => {
-    const told: unknown[] = []
-    const compileOn: AgentWorld['compileOn'] = async (_peer, { env, format }) => {
-      told.push({ env, format })
-      return compiled()
-    }
-    const agent = agentBench({ compileOn })
-    const pack = async ({ shippedEnv: env, format }: TreeJob) => ({ ...treeOf(), request: { ...REQUEST, env, format } })
-    Object.assign(agent.components, {
-      honoursFormat: () => heeds,
-      treePacker: { ...agent.components.treePacker, pack },
-    })
-    const launcher = new FakeLauncher(COMPILE)
-    Object.assign(launcher.hello, { env: ['LC_ALL=C'] })
-    await agent.serve(launcher)
-    assert.deepEqual(told, [said])
-  })
-}
+test('a peer gets the diagnostics format apart from the environment', async () => {
+  const told: unknown[] = []
+  const compileOn: AgentWorld['compileOn'] = async (_peer, { env, format }) => {
+    told.push({ env, format })
+    return compiled()
+  }
+  const agent = agentBench({ compileOn })
+  const pack = async ({ shippedEnv: env, format }: TreeJob) => ({ ...treeOf(), request: { ...REQUEST, env, format } })
+  Object.assign(agent.components, { treePacker: { ...agent.components.treePacker, pack } })
+  const launcher = new FakeLauncher(COMPILE)
+  Object.assign(launcher.hello, { env: ['LC_ALL=C'] })
+  await agent.serve(launcher)
+  assert.deepEqual(told, [{ env: ['LC_ALL=C.UTF-8'], format: { args: [], env: ['LC_ALL=C'] } }])
+})
 
 test('a peer that refuses the tree gets the text, and is not blamed', async () => {
   const ways: string[] = []

@@ -151,7 +151,7 @@ export function agentBench({
     },
     queries: new Queries({ clock, processes: { ask: async () => undefined } }),
     linkedCompiles: { addedFlags: async () => ({ flags: [] }) },
-    driverDecisions: { of: async () => ({ digest: GCC.id, dependsOnGcc: false }) },
+    driverDecisions: { of: async () => GCC.id },
     nativeTuning: { concrete: ({ args }) => args, asTyped: async () => undefined },
     implicitOptions: { plain: async ({ args }) => args, withInputs: async (_call, invocation) => invocation },
     localSlots,
@@ -203,11 +203,10 @@ export function agentBench({
     innerCalls: new InnerCalls({ random: systemRandom, privacy: { ofJob: (job) => components.privacy.ofJob(job) } }),
     pendingOutputs: new PendingOutputs({ files: treeFiles }),
     cache,
-    honoursFormat: () => true,
     peers: () =>
       peers.map((id) => ({
         id,
-        announcement: announcementOf({ listsIncludes: true, ...(peersLackCompiler && { toolchains: [] }) }),
+        announcement: announcementOf(peersLackCompiler ? { toolchains: [] } : {}),
         connected: true,
         silentMs: 0,
         failures: 0,

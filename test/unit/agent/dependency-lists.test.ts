@@ -8,7 +8,6 @@ import type { ChildRequest, ChildResult } from '../../../src/execution/calls/lau
 import type { RemoteResult } from '../../../src/execution/remote/remote-result.ts'
 import type { RemoteRequest } from '../../../src/execution/remote/shipment.ts'
 import type { TreeJob } from '../../../src/tools/cc/plans/tree-packer.ts'
-import { announcementOf } from '../scheduler/peers/announcements.ts'
 import { REQUEST, shipmentOf } from '../worker/worker-rig.ts'
 import { type AgentWorld, agentBench, compiled, PI, refusal } from './agent-rig.ts'
 import { FakeLauncher, printedLocal } from './fake-launcher.ts'
@@ -141,18 +140,10 @@ test('a peer that refuses a tree gets no others', async () => {
   assert.ok(asked <= 8, `${asked}: those that were under way`)
 })
 
-test('a peer that does not list for others is not asked', async () => {
-  const made = bench({ compileOn: async () => assert.fail('it was asked') })
-  Object.assign(made.components, { peers: () => [{ id: PI, announcement: announcementOf({ listsIncludes: false }) }] })
-  const launcher = new FakeLauncher(['-MM', 'a.c', 'b.c'], ['HG_QUIET=1'], listed)
-  await made.serve(launcher)
-  assert.equal(launcher.verbs.at(-1), 'exit 0')
-})
-
-test("gcc's module scan goes only to a peer that announces it, and has to bring back every file", async () => {
+test("gcc's module scan goes to a peer, and has to bring back every file", async () => {
   const scan = '-E a.cc -MD -MF a.d -fmodules-ts -fdeps-file=a.ddi -fdeps-target=a.o -fdeps-format=p1689r5 -o a.i'
   const all = ['a.i', 'a.d', 'a.ddi']
-  const placeWith = async (scansModules: boolean, returned: readonly string[]) => {
+  const placeWith = async (returned: readonly string[]) => {
     const outputs = new Map(returned.map((name) => [name, Buffer.from('text\n')]))
     const made = bench({ compileOn: async () => compiled({ outputs }) })
     const { packLocalOnly } = made.components.treePacker
@@ -161,14 +152,11 @@ test("gcc's module scan goes only to a peer that announces it, and has to bring 
       return packed && { ...packed, request: { ...packed.request, outputs: all } }
     }
     Object.assign(made.components.treePacker, { packLocalOnly: withOutputs })
-    const announcement = announcementOf({ listsIncludes: true, scansModules })
-    Object.assign(made.components, { peers: () => [{ id: PI, announcement }] })
     await made.serve(new FakeLauncher(scan.split(' '), ['HG_QUIET=1'], () => ({ exitCode: 0 })))
     return made.ended[0]?.place.at
   }
-  assert.equal(await placeWith(true, all), 'peer')
-  assert.equal(await placeWith(false, all), 'local')
-  assert.equal(await placeWith(true, ['a.i', 'a.d']), 'local')
+  assert.equal(await placeWith(all), 'peer')
+  assert.equal(await placeWith(['a.i', 'a.d']), 'local')
 })
 
 test('a source that is refused keeps none of the others from being listed, and the call fails', async () => {

@@ -87,20 +87,13 @@ test('a compile that stays local says if compatible compilers are still being te
   })
 })
 
-test('a compile that depends on a gcc installation goes only to a peer that confirms the decision', async () => {
+test('a compile carries the driver’s decision, for the peer to confirm', async () => {
   const digest = sha256('decision')
-  for (const [confirmsDecisions, dependsOnGcc, place] of [
-    [true, true, 'peer'],
-    [false, false, 'peer'],
-    [false, true, 'peers-unable'],
-  ] as const) {
-    const { components, compile } = clientOf(CLANG, {
-      compileOn: async (_, { decision }) => compiled({ exitCode: decision === digest ? 0 : 1 }),
-    })
-    for (const { announcement } of components.peers()) Object.assign(announcement, { confirmsDecisions })
-    Object.assign(components, { driverDecisions: { of: async () => ({ digest, dependsOnGcc }) } })
-    assert.equal(await compile('-c main.c'), place)
-  }
+  const { components, compile } = clientOf(CLANG, {
+    compileOn: async (_, { decision }) => compiled({ exitCode: decision === digest ? 0 : 1 }),
+  })
+  Object.assign(components, { driverDecisions: { of: async () => digest } })
+  assert.equal(await compile('-c main.c'), 'peer')
 })
 
 test('a compatible compiler is paused for failing only if the local compiler then writes an object', async () => {

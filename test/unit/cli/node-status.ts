@@ -18,6 +18,8 @@ export const STATUS: NodeStatus = {
   mdns: true,
   sandboxMissing: null,
   failing: null,
+  pausedUntil: null,
+  unsafe: null,
   coordinator: null,
   peers: 0,
   meshSlots: 4,

@@ -10,14 +10,14 @@ const gcc = (build: string) => ({ id: sha256(build) as ToolchainId, version: 'gc
 const clang = { id: sha256('clang') as ToolchainId, version: 'clang 14.0.6', target: 'x86_64-pc-linux-gnu' }
 
 test('a peer whose compiler is a different build of the same version is marked', () => {
-  const node = (name: string, version: string | undefined, toolchains: readonly ReturnType<typeof gcc>[]) => ({
+  const node = (name: string, version: string, toolchains: readonly ReturnType<typeof gcc>[]) => ({
     id: name,
     announcement: announcementOf({ name, version, toolchains }),
     latencyMs: undefined,
   })
   const self = node('me', '0.2.0', [gcc('here'), gcc('here, for C++')])
   const peers = [
-    node('other', undefined, [gcc('elsewhere'), clang]),
+    node('other', '0.2.1', [gcc('elsewhere'), clang]),
     node('same', '0.2.0', [gcc('here'), gcc('elsewhere')]),
   ]
   const lines = peersTable(workerList({ self, peers, coordinator: undefined }))
@@ -30,7 +30,7 @@ test('a peer whose compiler is a different build of the same version is marked',
       .map((cells) => [cells[0], cells[1], cells.at(-1)]),
     [
       ['me *', '0.2.0', 'gcc 12.2.0 (x86_64-linux-gnu)'],
-      ['other', '-', 'gcc 12.2.0 (x86_64-linux-gnu, different build), clang 14.0.6 (x86_64-pc-linux-gnu)'],
+      ['other', '0.2.1', 'gcc 12.2.0 (x86_64-linux-gnu, different build), clang 14.0.6 (x86_64-pc-linux-gnu)'],
       ['same', '0.2.0', 'gcc 12.2.0 (x86_64-linux-gnu)'],
     ],
   )

@@ -12,7 +12,6 @@ import { PathTable } from '../../../src/inputs/path-table.ts'
 import { makeShipping, type ShippingParts } from '../../../src/node/make-shipping.ts'
 import type { NodeBasics } from '../../../src/node/node-basics.ts'
 import type { MeshSession } from '../../../src/protocols/mesh.ts'
-import { knowsToolOf } from '../../../src/protocols/older-peers.ts'
 import { encodeToolchainMessage, type ToolchainRequest } from '../../../src/protocols/toolchain-transfer.ts'
 import { ToolchainStore } from '../../../src/toolchain/shipping/toolchain-store.ts'
 import type { QueryInit } from '../../../src/toolchain/toolchain-process.ts'
@@ -92,9 +91,4 @@ test('otherwise it sends nothing of its own toolkit or a fetched one, whatever a
 }, async (t) => {
   for (const changes of [{ shipCuda: false }, { shipToolchains: false }])
     assert.deepEqual(await givenAway(t, changes), every(false), Object.keys(changes).join())
-})
-
-test('a peer of version 0.6.0 or older is offered no toolkit', () => {
-  for (const peer of [{}, { tools: { 'clang-tidy': [], rustc: [] } }]) assert(!knowsToolOf(peer, '/opt/cuda/bin/nvcc'))
-  assert(knowsToolOf({ tools: { nvcc: [] } }, '/opt/cuda/bin/nvcc'))
 })

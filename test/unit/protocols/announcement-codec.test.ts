@@ -41,15 +41,7 @@ test('fields unchanged since the previous announcement can be omitted', () => {
   assert.throws(() => decodeAnnouncement(frame), AnnouncementError, 'not at the beginning of a session')
 })
 
-test('the first release sends no version, no failure state and no time of its next announcement', () => {
-  const { version: _, failing: __, user: ___, attentive: ____, nextMs: _____, ...fields } = announcementOf()
-  assert.deepEqual(
-    decodeAnnouncement(encode(fields)),
-    announcementOf({ version: undefined, failing: false, user: undefined, attentive: false, nextMs: undefined }),
-  )
-})
-
-test('fields of later versions are ignored', () => {
+test('unknown fields are ignored', () => {
   const announcement = decodeAnnouncement(forged({ battery: 0.4, nested: { deep: [1, 2, 3] } }))
   assert.deepEqual(announcement, announcementOf())
 })

@@ -32,6 +32,8 @@ const FACTS: NodeFacts = {
   leavesWhenIdle: false,
   sandboxMissing: null,
   failing: null,
+  pausedUntil: null,
+  unsafe: null,
 }
 
 const MESH: SeenMesh = {

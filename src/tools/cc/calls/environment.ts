@@ -105,11 +105,6 @@ export function shippedWithoutLocale(env: ReadonlyMap<string, string>): readonly
 
 const PLAIN_LOCALE = 'LC_ALL=C.UTF-8'
 
-/** Replaces the locale and colour variables in `shipped` with the call's own. */
-export function withOwnLocale(shipped: readonly string[], env: ReadonlyMap<string, string>): readonly string[] {
-  return [...shippedEnvironment(env).filter((variable) => !changesMore(variable)), ...shipped.filter(changesMore)]
-}
-
 /** All of the call's shipped variables, plus those in `shipped` that affect more than diagnostics. */
 export function shippedWithLocale(shipped: readonly string[], env: ReadonlyMap<string, string>): readonly string[] {
   return [...new Set([...shippedEnvironment(env), ...shipped.filter(changesMore)])]

@@ -8,10 +8,9 @@ import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits/limits.ts'
 import { namesMatching } from '../../../inputs/variables.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
-import { isClang, offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
 import type { KnownPeer } from '../../../scheduler/peers/peer-table.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import { llvmMajorOf } from '../toolchain/llvm-version.ts'
+import { isClang, llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { CompileNeeds } from './options.ts'
 import type { CompatibleClient, CompilerUse, QualifiedCompilers } from './qualified-compilers.ts'
 import type { Probe, ProbeFailure, RunProbe } from './run-probe.ts'
@@ -204,7 +203,7 @@ export class Qualifications implements QualifiedCompilers {
       if (slots === 0 || toolchains.some(({ id }) => id === client.toolchain.id)) continue
       const hasNotPassed = (subject: Subject) =>
         this.#verdicts.of(subject)?.failure || this.#unanswered.get(`${subjectKey(subject)} ${peer}`)
-      for (const theirs of toolchains.filter((each) => offeredLlvmMajor(each) === llvmMajor)) {
+      for (const theirs of toolchains.filter((each) => each.llvmMajor === llvmMajor)) {
         const subjects = subjectsOf(key, theirs, needs)
         for (const subject of subjects) if (this.#isDue(subject, peer)) yield [subject, { client, peer, llvmMajor }]
         if (!subjects.some(hasNotPassed)) break

@@ -8,7 +8,6 @@ import type { RemoteResult } from '../../../execution/remote/remote-result.ts'
 import { waitUnnoted } from '../../../inputs/dependencies.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
-import { offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
 import type { DispatchJob } from '../../../scheduler/placing/dispatcher.ts'
 import { hashesSourcePath, symbolNames } from '../../../toolchain/formats/object-formats.ts'
 import type { Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
@@ -125,7 +124,7 @@ function compatibleRemote(
   const compilerAt = (peer: PeerId) => {
     const offered = peers().find(({ id }) => id === peer)?.announcement.toolchains ?? []
     if (offered.some(({ id }) => id === own)) return undefined
-    const ids = offered.filter((each) => offeredLlvmMajor(each) === llvmMajor).map(({ id }) => id)
+    const ids = offered.filter((each) => each.llvmMajor === llvmMajor).map(({ id }) => id)
     return [...usable(), ...alternatives].find(({ toolchain }) => ids.includes(toolchain))
   }
 

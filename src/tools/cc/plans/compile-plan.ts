@@ -1,6 +1,7 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
+import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { isProcessPath } from '../../../base/paths/process-path.ts'
-import type { Action, Policy, RemotePlan } from '../../../contract/action.ts'
+import type { Policy, RemotePlan } from '../../../contract/action.ts'
 import type { Planned, SharedByOptions, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import { printed } from '../../../execution/remote/remote-result.ts'
@@ -8,7 +9,7 @@ import { noting } from '../../../inputs/dependencies.ts'
 import type { Announcement } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import { relevantEnvironment, withOwnLocale } from '../calls/environment.ts'
+import { relevantEnvironment } from '../calls/environment.ts'
 import { expectedOutputs, lacksOptionalOutput } from '../calls/expected-outputs.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { treeCauses } from '../calls/tree-needs.ts'
@@ -21,7 +22,6 @@ import { exchangesInterfaces, importsModules } from '../includes/module-inputs.t
 import { usesTemporaryDirectory } from '../keys/temporary-directories.ts'
 import { prepareLtoCompiler } from '../lto/lto-compilers.ts'
 import { isExact } from '../preprocessed/preprocess.ts'
-import type { Decision } from '../toolchain/driver-decisions.ts'
 import { ltoCompilerFor, programsFor } from '../toolchain/needed-programs.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
 import { comparisonOf } from './comparison.ts'
@@ -173,7 +173,7 @@ function remotePlan(
   knownOutputs: readonly string[] | undefined,
 ): RemotePlan {
   const { job } = compile
-  const { clock, treePacker, honoursFormat } = components
+  const { clock, treePacker } = components
   const { invocation, toolchain, format } = job
   const { peer: only } = call.options
   const takesTree = (peer?: PeerId) =>
@@ -181,12 +181,6 @@ function remotePlan(
     invocation.environment === undefined &&
     (peer === undefined || treePacker.mayGoTo(peer, toolchain))
   let text: Preprocessed | LocalReason | undefined
-
-  /** Version 0.1.0 formats diagnostics as the environment says, and would store the result under another key. */
-  const forOldPeer = (action: Action): Action => {
-    const { cache: _, format: _format, ...command } = action.command
-    return { ...action, command: { ...command, env: withOwnLocale(command.env, call.env) } }
-  }
 
   return {
     placement(placed) {
@@ -222,7 +216,7 @@ function remotePlan(
 
     actionFor(action, peer) {
       const asText = typeof text === 'object' ? text : undefined
-      const sent = takesTree(peer)
+      return takesTree(peer)
         ? action
         : asText && {
             ...action,
@@ -230,20 +224,18 @@ function remotePlan(
             inputs: asText.shipment,
             outputs: expectedOutputs(invocation, asText.request.outputs),
           }
-      return sent && format !== undefined && !honoursFormat(peer) ? forOldPeer(sent) : sent
     },
 
     /** The local compiler reports errors itself, and so it does warnings that a peer may have worded differently. */
-    async accept(answer, { inputs, outputs: expected }, peer) {
+    async accept(answer, { inputs, outputs: expected }) {
       const { outputs, stdout, stderr } = answer
       const [object] = expected.flatMap(({ path }) => outputs.get(path) ?? [])
       if (answer.exitCode !== 0 || object === undefined) return 'remote-failed'
       const isTree = inputs?.kind === 'tree'
-      const printsAsAsked = format !== undefined && honoursFormat(peer)
       const { stderrIsTerminal } = call.hello
       if (
         printed(answer) &&
-        !(isTree && (printsAsAsked || printsAlikeElsewhere({ stderrIsTerminal, env: call.env })))
+        !(isTree && (format !== undefined || printsAlikeElsewhere({ stderrIsTerminal, env: call.env })))
       ) {
         return 'remote-printed'
       }
@@ -274,11 +266,7 @@ function onlyWhereAble(
   if (vouched.length === 0 && !needsSandbox) return remote
   const isAble = ({ sandboxed, safeOptions }: Announcement) =>
     (sandboxed || !needsSandbox) && vouched.every(({ args }) => vouchedFor(safeOptions)?.allows(args, 'unknown-option'))
-  return withoutPeers(remote, () => peers().flatMap(({ id, announcement }) => (isAble(announcement) ? [] : id)))
-}
-
-/** Keeps a compile away from the peers that `unable` lists at the time. */
-function withoutPeers(remote: RemotePlan, unable: () => readonly PeerId[]): RemotePlan {
+  const unable = () => peers().flatMap(({ id, announcement }) => (isAble(announcement) ? [] : id))
   return {
     ...remote,
     placement(job, tried) {
@@ -290,40 +278,27 @@ function withoutPeers(remote: RemotePlan, unable: () => readonly PeerId[]): Remo
   }
 }
 
-/**
- * Sends the driver's decision with a compile, for the worker to confirm. Workers before 0.6 cannot, so they get no
- * compile that depends on a gcc installation. Nor can they start a compiler by a relative path.
- */
+/** Sends the driver's decision with a compile, for the worker to confirm. */
 export function withDecision(
-  { driverDecisions, peers }: Pick<CcComponents, 'driverDecisions' | 'peers'>,
+  { driverDecisions }: Pick<CcComponents, 'driverDecisions'>,
   { hello, invocation, toolchain, env, look }: Pick<TreeJob, 'hello' | 'invocation' | 'toolchain' | 'env' | 'look'>,
   tree: Pick<PackedTree, 'decision'> | undefined,
   remote: RemotePlan,
 ): RemotePlan {
-  const { inspectsMachine } = FAMILIES[toolchain.family].driver
-  const isRelative = hello.calledAs !== undefined
-  if (!inspectsMachine && !isRelative) return remote
+  if (!FAMILIES[toolchain.family].driver.inspectsMachine) return remote
   const target = tree?.decision
-  let decision: Decision | undefined
-  const unablePeers = (): readonly PeerId[] =>
-    (isRelative || target?.gcc || decision?.dependsOnGcc ? peers() : []).flatMap(({ id, announcement }) =>
-      !announcement.confirmsDecisions && announcement.toolchains.some((each) => each.id === toolchain.id) ? id : [],
-    )
-
-  const confirmed: RemotePlan = {
+  let decision: Sha256Hex | undefined
+  return {
     ...remote,
 
     async prepare(peer) {
-      if (inspectsMachine)
-        decision ??= await driverDecisions.of({ ...hello, toolchain, invocation, env, target, after: look?.after })
-      if (inspectsMachine && decision === undefined) return 'host-specific'
-      return peer !== undefined && unablePeers().includes(peer) ? 'peers-unable' : remote.prepare?.(peer)
+      decision ??= await driverDecisions.of({ ...hello, toolchain, invocation, env, target, after: look?.after })
+      return decision === undefined ? 'host-specific' : remote.prepare?.(peer)
     },
 
     actionFor(action, peer) {
       const sent = remote.actionFor(action, peer)
-      return sent && { ...sent, command: { ...sent.command, ...(decision && { decision: decision.digest }) } }
+      return sent && { ...sent, command: { ...sent.command, ...(decision && { decision }) } }
     },
   }
-  return withoutPeers(confirmed, unablePeers)
 }

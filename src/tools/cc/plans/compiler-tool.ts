@@ -3,7 +3,6 @@ import { LAUNCHER_TEMPORARIES_MAX, PRINTED_MAX_BYTES } from '../../../base/limit
 import type { AheadPlan, Planned, Tool, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import { leaveToCompiler } from '../../../execution/planning/delivery.ts'
-import { offeredLlvmMajor } from '../../../scheduler/peers/offered-version.ts'
 import { startedByScript } from '../../../toolchain/forwarding-script.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
@@ -250,7 +249,6 @@ function needsOptIn(
   const major = llvmMajorOf(toolchain)
   if (major === undefined || compileNeeds(invocation) === undefined) return false
   return peers().some(
-    ({ announcement: { slots, toolchains } }) =>
-      slots > 0 && toolchains.some((each) => offeredLlvmMajor(each) === major),
+    ({ announcement: { slots, toolchains } }) => slots > 0 && toolchains.some((each) => each.llvmMajor === major),
   )
 }

@@ -210,10 +210,7 @@ function remoteList(
   return {
     placement: (job) => {
       toolchainsInUse?.note(toolchain, programsFor(invocation))
-      const able = peers().filter(
-        ({ id, announcement }) =>
-          (isScan ? announcement.scansModules : announcement.listsIncludes) && treePacker.mayGoTo(id, toolchain),
-      )
+      const able = peers().filter(({ id }) => treePacker.mayGoTo(id, toolchain))
       return { ...job, costMs: LIST_COST_SHARE * job.costMs, brief: !isScan, only: new Set(able.map(({ id }) => id)) }
     },
     actionFor: (action) => ({

@@ -133,7 +133,7 @@ function readCall(components: CcComponents, call: Call, target: Target) {
   if ('refused' in files) throw refuse(files.refused)
   const read = { ...files, cwd, args, outputs: program.outputs }
   const { files: sent, folders } = isWindows ? withRelativePaths(read) : read
-  const inputs: ProjectShipment = { kind: 'project', target: target.name, tool, files: sent, folders, byDigest: false }
+  const inputs: ProjectShipment = { kind: 'project', target: target.name, tool, files: sent, folders }
   return { program, args, inputs, remoteCwd: isWindows ? belowOneRoot(hello.cwd) : cwd }
 }
 
@@ -153,7 +153,7 @@ function adapted(
   target: Target,
   peer: AnnouncedPeer,
 ): Action {
-  const { sandboxed, takesProgramDigests } = peer.announcement
+  const { sandboxed } = peer.announcement
   const triple = chooseMakers([peer], target, familyOf(inputs.tool))?.toolchain.target ?? target.name
   const asked = { ...action.command, ...inputs }
   const named = program.mode === 'link' && program.outputs.length > 0 ? withProgramSuffix(asked, triple) : asked
@@ -166,7 +166,6 @@ function adapted(
       files,
       folders,
       target: readTarget(triple) === undefined ? target.name : triple,
-      byDigest: takesProgramDigests,
     },
     outputs: expected(program, outputs),
   }

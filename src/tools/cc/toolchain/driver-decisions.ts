@@ -1,7 +1,7 @@
 import type { Sha256Hex } from '../../../base/data/digest.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import type { TargetDecision } from '../includes/default-search-path.ts'
-import { decisionIn, dryRunArgs, mayCallLibgccAtomics } from './driver-decision.ts'
+import { decisionIn, dryRunArgs } from './driver-decision.ts'
 import type { DriverCall, Drivers } from './drivers.ts'
 
 export interface DecisionQuery extends DriverCall {
@@ -10,17 +10,11 @@ export interface DecisionQuery extends DriverCall {
   readonly target: TargetDecision | undefined
 }
 
-export interface Decision {
-  readonly digest: Sha256Hex
-  /** Whether the same driver may well decide otherwise on another machine. */
-  readonly dependsOnGcc: boolean
-}
-
-/** The decision of the client's driver that a worker has to confirm. Undefined if the driver does not answer. */
-export async function driverDecision(drivers: Drivers, query: DecisionQuery): Promise<Decision | undefined> {
+/** A digest of the decisions of the client's driver, which a worker has to confirm. Undefined if the driver does not answer. */
+export function driverDecision(drivers: Drivers, query: DecisionQuery): Promise<Sha256Hex | undefined> {
   const { invocation, target } = query
   const { family, args, language, environment, confirmedBy } = invocation
-  const decision = await drivers.ask(
+  return drivers.ask(
     { ...query, confirmedBy },
     {
       kind: 'decision',
@@ -29,7 +23,6 @@ export async function driverDecision(drivers: Drivers, query: DecisionQuery): Pr
       args: dryRunArgs(family, args, language),
       variables: environment?.variables,
     },
-    ({ stderr }) => ({ digest: decisionIn(stderr), dependsOnGcc: mayCallLibgccAtomics(stderr) }),
+    ({ stderr }) => decisionIn(stderr),
   )
-  return decision && { ...decision, dependsOnGcc: decision.dependsOnGcc || target?.gcc !== undefined }
 }

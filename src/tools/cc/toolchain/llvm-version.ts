@@ -1,5 +1,10 @@
 import { majorVersion, type Toolchain, type VersionScheme } from '../../../toolchain/toolchain.ts'
 
+/** Whether an announced compiler is a clang. */
+export function isClang({ version }: { readonly version: string }): boolean {
+  return version.startsWith('clang ')
+}
+
 /** Reads the scheme from what `clang -v` prints. */
 export function versionSchemeOf(text: string): VersionScheme {
   const line = /^.*clang version .*/m.exec(text)?.[0] ?? ''

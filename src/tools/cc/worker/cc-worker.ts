@@ -5,7 +5,6 @@ import type { CompilerRunner } from '../../../action/runner.ts'
 import { isOtherTool } from '../../../base/programs/tool-names.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import { createSandboxRunner } from '../../../sandbox/sandbox-runner.ts'
-import { isClang } from '../../../scheduler/peers/offered-version.ts'
 import type { ToolWorker, UsableToolchains } from '../../definition.ts'
 import type { WorkerHost } from '../../host.ts'
 import { ToolchainDescriptions } from '../equivalence/toolchain-descriptions.ts'
@@ -54,13 +53,13 @@ function announced({ installed, shipped, withdrawn }: UsableToolchains, equivale
     version,
     target,
     ...(withLto.has(id) && { compilesPartitions: true }),
-    ...(isClang({ version }) && { llvmMajor: llvmMajors.get(id) ?? 0 }),
+    llvmMajor: llvmMajors.get(id),
   }))
   return {
     toolchains: [...new Map(all.map((toolchain) => [toolchain.id, toolchain])).values()],
     withdrawn: withdrawn.map((toolchain) => {
       const { id, version, target, reason } = toolchain
-      return { id, version, target, reason, ...(isClang(toolchain) && { llvmMajor: llvmMajorOf(toolchain) ?? 0 }) }
+      return { id, version, target, reason, llvmMajor: llvmMajorOf(toolchain) }
     }),
   }
 }

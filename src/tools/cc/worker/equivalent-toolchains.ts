@@ -110,8 +110,7 @@ export class EquivalentToolchains {
     const installed = new Set(own.map(({ id }) => id))
     for (const { id: peer, announcement } of peers.schedulable()) {
       // On the same platform, different files mean a different compiler, whatever its version says.
-      const isSamePlatform = announcement.arch === machine.arch && announcement.os === machine.os
-      if (isSamePlatform || !announcement.tellsCompilers) continue
+      if (announcement.arch === machine.arch && announcement.os === machine.os) continue
       for (const announced of announcement.toolchains) {
         if (installed.has(announced.id) || this.#found.get(announced.id) !== undefined) continue
         const candidates = own.filter(({ family, version, target }) => {

@@ -40,7 +40,7 @@ test('a compiler that the node cannot use is reported with the reason', async (t
   assert.match(found.found, /^cc is cc 12, but the node cannot use \/usr\/bin\/gcc \(and 1 other\): no answer$/)
 })
 
-test('compilers are fine where the node has no trouble, does not run, or is too old to report it', async (t) => {
+test('compilers are fine where the node has no trouble, does not run, or gives no valid answer', async (t) => {
   for (const ask of [nodeWith([]), async () => undefined, nodeWith(null)]) {
     assert.deepEqual(await finding(t, 'compiler', ask), { verdict: 'ok', found: 'cc is cc 12' })
   }
@@ -71,4 +71,5 @@ const OWN = {
   ...{ name: 'here', id: '12D3', arch: 'x64', os: 'linux', slots: 0, running: 0, queued: 0, load: 0, toolchains: [] },
   ...{ role: 'worker', coordinator: false, coordinatorRole: false, sandboxed: true, latencyMs: null },
   ...{ upMs: 1, cacheBytes: 1, version: '0.1.0', self: true },
+  ...{ fetchedPercent: null, failing: false, foundBy: null, foundInMs: null },
 }

@@ -48,7 +48,6 @@ suite('hg selftest with one peer', () => {
     ['whose transfer has stalled', { fault: { ...NEVER, fetches: true } }, '..FF.FFFFF', 'simple', /stopped at 0%/],
     ['joined with --peer', { foundBy: 'address' }, '.s........', 'discovery', /joined with `--peer`/],
     ['that connected by itself', { foundBy: 'inbound' }, '.s........', 'discovery', /does not answer mDNS/],
-    ['of version 0.1', { version: null }, '....F.....', 'target', /0\.1.*upgrade hybridgrid on pi/],
     ['whose heartbeats have stopped', { fault: 'silent' }, 'F.ssssssss', 'connectivity', /stopped answering/],
     [
       'that the coordinator does not list',
@@ -188,11 +187,6 @@ suite('hg selftest in a mesh', () => {
     const report = await selftestIn({ peers: [{ name: 'pi' }], compiler: '' })
     assert.equal(column(report), '..FF.FFFFF')
     assert.match(explanation(report, 'simple'), /^this machine has no working cc/)
-  })
-
-  test('a local node that cannot send a compile to one peer has to be restarted', async () => {
-    const self = Object.fromEntries([['foundBy', undefined]])
-    await assert.rejects(selftestIn({ self, peers: [{ name: 'pi' }] }), /too old.*hg node stop/s)
   })
 })
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { encode } from 'cborg'
 import {
   ANNOUNCE_COALESCE_MS,
   ANNOUNCE_INTERVAL_MS,
@@ -10,7 +9,7 @@ import {
   NEWS_OF_LOAD_MS,
 } from '../../../../src/base/limits/limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
-import { ANNOUNCE_PROTOCOL } from '../../../../src/protocols/announcement.ts'
+import { ANNOUNCE_PROTOCOL, type Announcement } from '../../../../src/protocols/announcement.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../../../src/protocols/announcement-codec.ts'
 import type { MeshSession, PeerId } from '../../../../src/protocols/mesh.ts'
 import { Announcer } from '../../../../src/scheduler/peers/announcer.ts'
@@ -50,10 +49,11 @@ async function nodeAndStranger(listen: (session: MeshSession) => Promise<void>) 
 /** Reads everything, and writes down what was running. */
 function reader(heard: number[]): (session: MeshSession) => Promise<void> {
   return async (session) => {
-    for (;;) {
+    for (let last: Announcement | undefined; ; ) {
       const frame = await session.read(ANNOUNCEMENT_MAX_BYTES)
       if (frame === undefined) return
-      heard.push(decodeAnnouncement(frame).running)
+      last = decodeAnnouncement(frame, last)
+      heard.push(last.running)
     }
   }
 }
@@ -66,16 +66,12 @@ test('a peer is told as soon as it is there, and then each second', async () => 
   assert.equal(heard.length, 4)
 })
 
-test('a peer that remembers is told what is new; one of an older version all of it', async () => {
+test('a peer is told only what is new', async () => {
   const frames: Uint8Array[] = []
   const { clock, node, stranger } = await nodeAndStranger(async (session) => {
     for (;;) frames.push((await session.read(ANNOUNCEMENT_MAX_BYTES)) ?? new Uint8Array())
   })
-  const { nextMs: _, attentive: __, ...old } = announcementOf()
   const session = await within(clock, stranger.open(node.self, ANNOUNCE_PROTOCOL))
-  void session.write(encode(old))
-  await clock.run(3_000)
-  assert.ok(frames.every((frame) => decodeAnnouncement(frame).name === old.name))
   void session.write(encodeAnnouncement(announcementOf()))
   await clock.run(3_000)
   const last = frames.at(-1)
@@ -86,10 +82,10 @@ test('who begins to pay attention is answered at once', async () => {
   const heard: number[] = []
   const { clock, node, stranger, state } = await nodeAndStranger(reader(heard))
   const session = await within(clock, stranger.open(node.self, ANNOUNCE_PROTOCOL))
-  void session.write(encodeAnnouncement(announcementOf({ nextMs: undefined })))
+  void session.write(encodeAnnouncement(announcementOf()))
   await clock.run(ANNOUNCE_COALESCE_MS)
   state.running = 5
-  void session.write(encodeAnnouncement(announcementOf({ nextMs: undefined, attentive: true })))
+  void session.write(encodeAnnouncement(announcementOf({ attentive: true })))
   await clock.run(5)
   assert.equal(heard.at(-1), 5)
 })

@@ -25,7 +25,7 @@ test('of two users’ nodes on one machine, the first offers its cores', () => {
   )
 })
 
-test('other machines, other nodes of this user and older versions count for themselves', () => {
+test('other machines, other nodes of this user and nodes without a user ID count for themselves', () => {
   const none = { has: false, offered: false }
   assert.deepEqual(matesWith(AWAY, { user: 1001, startedAt: 400 }), none)
   assert.deepEqual(matesWith(HERE, { user: 1000, startedAt: 400 }), none)

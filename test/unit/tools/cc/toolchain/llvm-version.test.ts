@@ -3,9 +3,6 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { sha256 } from '../../../../../src/base/data/digest.ts'
-import { offeredLlvmMajor } from '../../../../../src/scheduler/peers/offered-version.ts'
-import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { versionedLlvmFolders } from '../../../../../src/tools/cc/toolchain/compiler-folders.ts'
 import { llvmMajorOf, versionSchemeOf } from '../../../../../src/tools/cc/toolchain/llvm-version.ts'
 
@@ -29,19 +26,6 @@ test('the version of LLVM is read or translated, and never guessed', () => {
     const versionScheme = versionSchemeOf(`${line}\nTarget: arm64-apple-darwin25.0.0\n`)
     assert.equal(llvmMajorOf({ version: `clang ${/version (\S+)/.exec(line)?.[1]}`, versionScheme }), expected, line)
   }
-})
-
-test('the clang of a peer with version 0.3 counts only if it is installed there and cannot be Apple’s', () => {
-  const id = sha256('clang') as ToolchainId
-  const installed = { id, version: 'clang 17.0.6', target: 'aarch64-linux-gnu', compilesPartitions: true }
-  const announced = [
-    installed,
-    { ...installed, compilesPartitions: false },
-    { ...installed, target: 'arm64-apple-darwin24.5.0' },
-    { ...installed, version: 'gcc 17.1.0' },
-    { ...installed, llvmMajor: 0 },
-  ]
-  assert.deepEqual(announced.map(offeredLlvmMajor), [17, undefined, undefined, undefined, undefined])
 })
 
 test('versions of LLVM that Homebrew and Arch install outside PATH are found', (t) => {

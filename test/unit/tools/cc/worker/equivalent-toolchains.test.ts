@@ -52,7 +52,7 @@ async function stage(told: Partial<Announcement> = {}, { silent = 0 } = {}) {
   }
   const id = sha256(theirs.identity) as ToolchainId
   const toolchains = [{ id, version: own.version, target: PI_TARGET }]
-  const pi = { arch: 'arm64', os: 'linux', tellsCompilers: true, toolchains, ...told }
+  const pi = { arch: 'arm64', os: 'linux', toolchains, ...told }
   const peer = { id: 'pi' as PeerId, announcement: announcementOf(pi), connected: true, silentMs: 0, failures: 0 }
   const asked: ToolchainId[] = []
   const listeners: PeerTableListener[] = []
@@ -98,13 +98,11 @@ test('a Raspberry Pi’s clang is offered by its own id, and ours is called for 
   await equivalents.stop()
 })
 
-test('nobody is asked whose compilers are for the same kind of machine, or who does not know the question', async () => {
-  for (const told of [{ arch: 'x64' }, { tellsCompilers: false }]) {
-    const { equivalents, asked } = await stage(told)
-    await equivalents.stop()
-    assert.deepEqual(asked, [])
-    assert.deepEqual(equivalents.offered(), [])
-  }
+test('nobody is asked whose compilers are for the same kind of machine', async () => {
+  const { equivalents, asked } = await stage({ arch: 'x64' })
+  await equivalents.stop()
+  assert.deepEqual(asked, [])
+  assert.deepEqual(equivalents.offered(), [])
 })
 
 test('a Pi that was too busy to answer is soon asked again', async () => {

@@ -55,14 +55,14 @@ function bench() {
   const { toA, toB } = sessionPair('client' as PeerId, 'worker' as PeerId)
   worker.serve(PROGRAM_PROTOCOL, toA).catch((error: Error) => toA.abort(error))
   const send = createRemoteCompile({ clock: systemClock, sessions: { use: async (_p, _q, work) => work(toB, toB) } })
-  const build = (files: ProjectShipment['files'], byDigest = true) =>
+  const build = (files: ProjectShipment['files']) =>
     send(
       'worker' as PeerId,
       { ...COMMAND, toolchain: GCC.id },
-      { kind: 'project', target: 'amd64', tool: 'cc', folders: [], files, byDigest },
+      { kind: 'project', target: 'amd64', tool: 'cc', folders: [], files },
       SIGNAL,
     )
-  /** Sends a request as version 0.2.0 does, with any changes. Resolves to the first frame of the reply. */
+  /** Sends a request with its files, with any changes. Resolves to the first frame of the reply. */
   const ask = async (changes: Partial<ProgramRequest> = {}) => {
     const packed = await compress(SOURCE)
     const files = [{ path: 'hello.c', bytes: SOURCE.length }]
@@ -99,13 +99,6 @@ test('a file that the worker has is not sent again', async () => {
   const edited = [{ path: 'hello.c', bytes: Buffer.from('int main;\n') }, HEADER]
   await build(edited)
   assert.deepEqual([placed(), received], [edited, [SOURCE.length, HEADER.bytes.length, 'int main;\n'.length]])
-})
-
-test('a worker that knows no digests gets all files with the request', async () => {
-  const { build, placed, received } = bench()
-  const files = [{ path: 'hello.c', bytes: SOURCE }, HEADER]
-  await build(files, false)
-  assert.deepEqual([placed(), received], [files, []])
 })
 
 test('a forbidden request is refused, and the session goes on', async () => {

@@ -1,8 +1,14 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { systemClock } from '../../../../src/base/clock.ts'
-import type { AskAgent } from '../../../../src/cli/agent-client.ts'
-import { endIdleNode, isOlder, olderNodeNotice } from '../../../../src/cli/nodes/older-node.ts'
+import { isOlder } from '../../../../src/base/data/versions.ts'
+import { type AskAgent, isAnything } from '../../../../src/cli/agent-client.ts'
+import {
+  askingOnlyOwnRelease,
+  endIdleNode,
+  isFrozenStatus,
+  otherVersionNotice,
+} from '../../../../src/cli/nodes/other-version.ts'
 import type { JobStatus } from '../../../../src/status/job-listing.ts'
 import type { NodeStatus } from '../../../../src/status/snapshot.ts'
 import { STATUS } from '../node-status.ts'
@@ -18,13 +24,32 @@ test('versions are compared number by number', () => {
 
 test('the notice names `hg node restart` if that upgrades the node', () => {
   const notice = (version: string, platform: NodeJS.Platform) =>
-    olderNodeNotice({ name: 'desk', version }, { version: '0.9.0' }, platform) ?? ''
-  assert.match(notice('0.6.0', 'linux'), /: `hg node restart`$/)
-  for (const text of [notice('0.5.0', 'linux'), notice('0.8.0', 'win32')])
-    assert.match(text, /: `hg node stop`, then `hg node start`$/)
+    otherVersionNotice({ name: 'desk', version }, { version: '0.10.0' }, platform) ?? ''
+  assert.match(notice('0.9.0', 'linux'), /^node desk still runs version 0\.9\.0.*: `hg node restart`$/)
+  assert.match(notice('0.11.0', 'linux'), /^node desk runs version 0\.11\.0/)
+  assert.match(notice('0.9.0', 'win32'), /: `hg node stop`, then `hg node start`$/)
+  assert.equal(notice('0.10.0', 'linux'), '')
 })
 
-suite('a node of an older version is ended', () => {
+test('a node of another release gets only the frozen queries, and one of another patch gets all', async () => {
+  const reaching = async (version: string) => {
+    const asked = new Set<string>()
+    const node: AskAgent = async (question, shape) => {
+      asked.add(question)
+      const answer: unknown = { ...STATUS, version }
+      return shape(answer) ? answer : undefined
+    }
+    const ask = askingOnlyOwnRelease(node, '0.10.0')
+    assert.equal((await ask('status', isFrozenStatus))?.version, version)
+    for (const question of ['stop', 'restart', 'peers'])
+      await ask(question, isAnything).catch((error: Error) => assert.match(error.message, /hint: .*`hg node /))
+    return [...asked]
+  }
+  for (const version of ['0.9.0', '0.11.0']) assert.deepEqual(await reaching(version), ['status', 'stop', 'restart'])
+  assert.deepEqual(await reaching('0.10.3'), ['status', 'stop', 'restart', 'peers'])
+})
+
+suite('a node of another version is ended', () => {
   const job = (startedAt: number): JobStatus => ({
     build: null,
     startedAt,
@@ -63,6 +88,5 @@ suite('a node of an older version is ended', () => {
 
   test('not when somebody started it', async () => {
     assert.deepEqual(await toldToEnd({ leavesWhenIdle: false }, []), [])
-    assert.deepEqual(await toldToEnd({ leavesWhenIdle: undefined }, []), [])
   })
 })

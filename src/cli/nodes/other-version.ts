@@ -1,0 +1,83 @@
+import type { Clock } from '../../base/clock.ts'
+import { added, fields, flag, list, number, type Shaped, text } from '../../base/data/shape.ts'
+import { isOlder, minorRelease } from '../../base/data/versions.ts'
+import { type AskAgent, isAnything } from '../agent-client.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
+import { hasEnded } from './processes.ts'
+
+// A node keeps running across an upgrade. Spec: docs/protocols/launcher.md, "Nodes of another version".
+
+/** The queries that a node of any version understands. */
+const FROZEN_QUERIES: ReadonlySet<string> = new Set(['status', 'stop', 'restart'])
+
+/** The part of the answer to `status` that never changes. */
+export const isFrozenStatus = fields({
+  name: text,
+  version: text,
+  pid: number,
+  home: text,
+  startedAt: number,
+  port: number,
+  httpPort: number,
+  running: number,
+  queued: number,
+  leavesWhenIdle: added(flag),
+})
+export type FrozenStatus = Shaped<typeof isFrozenStatus>
+
+/** Whether a program of this version can use the node. */
+export function isUsable(node: Pick<FrozenStatus, 'version'>, version: string): boolean {
+  return minorRelease(node.version) === minorRelease(version)
+}
+
+/** Says that a node runs another version than this program, and what to do. Undefined if it does not. */
+export function otherVersionNotice(
+  node: Pick<FrozenStatus, 'name' | 'version'>,
+  { version, hasRestarted }: { readonly version: string; readonly hasRestarted?: boolean },
+  platform: NodeJS.Platform = process.platform,
+): string | undefined {
+  if (node.version === version) return undefined
+  // On Windows, a restart stays within the old process. Elsewhere, it stays within the node's own installation.
+  const commands = platform === 'win32' || hasRestarted ? '`hg node stop`, then `hg node start`' : '`hg node restart`'
+  const runs = isOlder(node.version, version) ? 'still runs' : 'runs'
+  return `node ${node.name} ${runs} version ${node.version}; restart it to use ${version}: ${commands}`
+}
+
+/** Makes every query but the frozen ones fail with advice if the node is of another release. */
+export function askingOnlyOwnRelease(ask: AskAgent, version: string): AskAgent {
+  let isChecked = false
+  return async (question, shape, args, maxMs) => {
+    const isFrozen = question === 'status' ? shape === (isFrozenStatus as unknown) : FROZEN_QUERIES.has(question)
+    if (!isFrozen && !isChecked) {
+      const node = await ask('status', isFrozenStatus, undefined, maxMs)
+      if (node === undefined) return undefined
+      if (!isUsable(node, version)) {
+        const problem = `this command needs a node of version ${minorRelease(version)}`
+        throw new CommandError(EXIT.failed, problem, otherVersionNotice(node, { version }) ?? '')
+      }
+      isChecked = true
+    }
+    return ask(question, shape, args, maxMs)
+  }
+}
+
+/** A build may be active without a running compile, for example between two links. */
+const QUIET_MS = 10_000
+
+/** `hg jobs --json` prints this field, so it keeps its name. */
+const isLatestJob = list(fields({ startedAt: number }), 1)
+
+/**
+ * Stops an idle node that `hgbuild` started, and resolves to whether it has exited. A node that the user started is
+ * left alone, because its options are unknown.
+ */
+export async function endIdleNode(
+  { ask, clock }: { readonly ask: AskAgent; readonly clock: Clock },
+  { pid, running, queued, leavesWhenIdle }: FrozenStatus,
+): Promise<boolean> {
+  if (running + queued > 0 || !leavesWhenIdle) return false
+  const [latest] = (await ask('jobs', isLatestJob, { last: 1 }).catch(() => undefined)) ?? [] // This query is not frozen.
+  if (latest !== undefined && clock.wallTime() - latest.startedAt < QUIET_MS) return false
+  await ask('stop', isAnything, { pid }) // With the pid, because another `hgbuild` may have replaced it by now.
+  return hasEnded(clock, pid)
+}
