@@ -1,3 +1,5 @@
+import { remoteUser, type TcpConnection } from '../base/system/tcp-user.ts'
+import { userId } from '../base/system/user-id.ts'
 import type { MeshEntries } from '../cache/mesh/mesh-entries.ts'
 import type { SessionPool } from '../protocols/session-pool.ts'
 import { STATUS_PROTOCOL } from '../protocols/status.ts'
@@ -15,6 +17,7 @@ import { pageFiles } from '../status/page-files.ts'
 import type { OwnPages } from '../status/pages.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { ensureHttpToken } from './settings/http-token.ts'
 
 export interface PagesParts {
   readonly mesh: Libp2pMesh
@@ -33,7 +36,7 @@ export interface PagesParts {
 
 /** Serves the status pages to peers and over HTTP, and the cache to other tools. Returns the HTTP port. */
 export async function servePages(
-  { clock, log, settings, version, stops }: NodeBasics,
+  { clock, random, log, settings, stateDirectory, version, stops }: NodeBasics,
   parts: PagesParts,
 ): Promise<number> {
   const { mesh, sessions, coordinator, own, entries, used, activity, metrics, pageFolder } = parts
@@ -44,13 +47,20 @@ export async function servePages(
   const feed = new LiveFeed({ clock, activity, nodes: own['/workers'], lost: () => parts.lost.missing() })
   stops.add(() => feed.stop())
   const forPeople = [pageFiles(pageFolder), activityPages({ clock, activity, feed }), metricsPage(metrics)]
-  const forTools = settings.cacheHttp === 'off' ? [] : [gateway({ entries, used }, { access: settings.cacheHttp })]
+  const forTools = settings.cacheHttp === 'off' ? [] : [gateway({ entries, used }, { audience: settings.cacheHttp })]
   const also = [...forPeople, ...forTools]
+  const access = { token: await ensureHttpToken(random, stateDirectory), isOwnConnection }
   const server = await startStatusServer(
-    { page, version, also, log },
+    { page, version, access, also, log },
     { host: settings.httpHost, port: settings.httpPort },
   )
   stops.add(() => server.stop())
   stops.add(() => entries.stop()) // Aborts requests in flight.
   return server.port
+}
+
+/** Root counts too, since it can read the token. Only Linux tells who has connected. */
+async function isOwnConnection(connection: TcpConnection): Promise<boolean> {
+  const user = process.platform === 'linux' ? await remoteUser(connection) : undefined
+  return user !== undefined && (user === 0 || user === userId())
 }

@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { Shape } from '../base/data/shape.ts'
+import { withToken } from './token.ts'
 
 export type Fetched<T> =
   | { readonly is: 'loading' }
@@ -12,7 +13,7 @@ export function useFetched<T>(url: string, shape: Shape<T>, round = 0): Fetched<
   useEffect(() => setFetched({ is: 'loading' }), [url])
   useEffect(() => {
     const leaving = new AbortController()
-    fetch(url, { signal: leaving.signal })
+    fetch(withToken(url), { signal: leaving.signal })
       .then((reply) => (reply.ok ? reply.json() : undefined))
       .then(
         (value: unknown) => setFetched(shape(value) ? { is: 'there', value } : { is: 'missing' }),

@@ -10,18 +10,29 @@ import { counted } from './labels.ts'
 import { Machines } from './machines.tsx'
 import { type MeshView, NOTHING_YET, withNews } from './store.ts'
 import { Timeline } from './timeline.tsx'
+import { withToken } from './token.ts'
+import { VisitorView } from './visitor.tsx'
 
 // The page that every node serves at `/`.
 
 function Page() {
   const [mesh, setMesh] = useState<MeshView>(NOTHING_YET)
   const [connected, setConnected] = useState(true)
+  const [isRefused, setRefused] = useState(false)
   const [path, setPath] = useState(location.hash)
   const content = useRef<HTMLElement>(null)
   useEffect(() => {
-    const events = new EventSource('/events')
+    const events = new EventSource(withToken('/events'))
     events.onopen = () => setConnected(true)
-    events.onerror = () => setConnected(false)
+    events.onerror = () => {
+      setConnected(false)
+      if (events.readyState !== EventSource.CLOSED) return
+      // An EventSource does not tell the status that made it give up.
+      fetch(withToken('/jobs/0/0')).then(
+        ({ status }) => setRefused(status === 403),
+        () => undefined, // The node has stopped.
+      )
+    }
     // The feed comes from the node that served this page, so it needs no validation.
     events.onmessage = ({ data }: MessageEvent<string>) =>
       setMesh((known) => withNews(known, JSON.parse(data) as LiveNews))
@@ -44,7 +55,7 @@ function Page() {
         <a class="brand" href="#/">
           hybridgrid
         </a>
-        <span role="status">{connected ? '' : 'The node is not responding. Reconnecting…'}</span>
+        <span role="status">{connected || isRefused ? '' : 'The node is not responding. Reconnecting…'}</span>
         {connected && (
           <span>
             {mesh.now === 0
@@ -55,7 +66,7 @@ function Page() {
         )}
       </header>
       <main ref={content} tabIndex={-1}>
-        <View mesh={mesh} path={path} />
+        {isRefused ? <VisitorView /> : <View mesh={mesh} path={path} />}
       </main>
     </>
   )

@@ -3,6 +3,7 @@ import { type FastifyInstance, type FastifyPluginAsync, fastify } from 'fastify'
 import { HTTP_BODY_MAX_BYTES } from '../base/limits/limits.ts'
 import { STATUS_PATHS, type StatusPath } from '../protocols/status.ts'
 import type { MeshPage } from './forward.ts'
+import { type AccessComponents, audienceCheck, PUBLIC } from './http-access.ts'
 import { HTTP_PATHS, openApi } from './openapi.ts'
 
 export interface StatusServerComponents {
@@ -10,21 +11,25 @@ export interface StatusServerComponents {
   readonly page: (path: StatusPath) => Promise<MeshPage>
   /** The version of hybridgrid. */
   readonly version: string
-  /** Further routes. The checks in `statusPages` apply to them too. */
+  readonly access: AccessComponents
+  /** Further routes. They answer only the node's user, unless they name another `audience`. */
   readonly also: readonly FastifyPluginAsync[]
 }
 
 /** Creates the HTTP application, without binding a port. */
-export function statusPages({ page, version, also }: StatusServerComponents): FastifyInstance {
+export function statusPages({ page, version, access, also }: StatusServerComponents): FastifyInstance {
   const app = fastify({
     bodyLimit: HTTP_BODY_MAX_BYTES,
     exposeHeadRoutes: true,
   })
 
+  const admits = audienceCheck(access)
   app.addHook('onRequest', async (request, reply) => {
     reply.headers(SECURITY_HEADERS)
     if (!isLocalHost(request.headers.host) || !isLocalOrigin(request.headers.origin)) {
       await reply.code(403).send({ error: 'request this page via localhost or an IP address' })
+    } else if (!request.is404 && !(await admits(request.routeOptions.config.audience ?? 'user', request))) {
+      await reply.code(403).header('connection', 'close').send({ error: NOT_THE_USER })
     }
   })
   app.setNotFoundHandler(({ method }, reply) =>
@@ -34,10 +39,10 @@ export function statusPages({ page, version, also }: StatusServerComponents): Fa
   )
   app.setErrorHandler((_error, _request, reply) => reply.code(500).send({ error: 'the page could not be generated' }))
 
-  app.get('/healthz', async () => ({ ok: true }))
-  app.get('/openapi.json', async () => openApi(version))
+  app.get('/healthz', PUBLIC, async () => ({ ok: true }))
+  app.get('/openapi.json', PUBLIC, async () => openApi(version))
   for (const path of STATUS_PATHS) {
-    app.get(path, async (_request, reply) => {
+    app.get(path, PUBLIC, async (_request, reply) => {
       const { view, json } = await page(path)
       return reply.header('x-hybridgrid-view', view).type('application/json').send(json)
     })
@@ -45,6 +50,9 @@ export function statusPages({ page, version, also }: StatusServerComponents): Fa
   for (const plugin of also) app.register(plugin)
   return app
 }
+
+const NOT_THE_USER =
+  'this is only for the user who runs this node; `hg node status` shows the port of your own node, whose token is in the file http.token of its state directory'
 
 const PAGES = Object.keys(HTTP_PATHS)
 

@@ -1,4 +1,5 @@
 import type { FastifyPluginAsync } from 'fastify'
+import { PUBLIC } from './http-access.ts'
 import type { MetricsComponents } from './metrics.ts'
 
 /** `/metrics`, for Prometheus. */
@@ -6,6 +7,8 @@ export function metricsPage(components: MetricsComponents): FastifyPluginAsync {
   return async (app) => {
     const { metrics } = await import('./metrics.ts') // Loaded lazily: most nodes get no HTTP requests.
     const registry = metrics(components)
-    app.get('/metrics', async (_request, reply) => reply.type(registry.contentType).send(await registry.metrics()))
+    app.get('/metrics', PUBLIC, async (_request, reply) =>
+      reply.type(registry.contentType).send(await registry.metrics()),
+    )
   }
 }

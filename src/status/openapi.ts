@@ -15,6 +15,8 @@ interface PathFacts {
   readonly type?: string
   readonly body: Shape<unknown>
   readonly parameters?: readonly object[]
+  /** Whether it answers everybody, rather than only the node's user. */
+  readonly isPublic?: true
 }
 
 const inPath = (name: string, description: string) => {
@@ -23,10 +25,10 @@ const inPath = (name: string, description: string) => {
 
 /** The documented HTTP routes, in listing order. */
 export const HTTP_PATHS: Readonly<Record<string, PathFacts>> = {
-  '/': { summary: 'The web page', type: 'text/html', body: text },
-  '/healthz': { summary: 'Health check', body: fields({ ok: flag }) },
-  '/status': { summary: 'Totals of the mesh', body: isMeshStatus },
-  '/workers': { summary: 'All nodes, with slots, load and compilers', body: isWorkerList },
+  '/': { summary: 'The web page', type: 'text/html', body: text, isPublic: true },
+  '/healthz': { summary: 'Health check', body: fields({ ok: flag }), isPublic: true },
+  '/status': { summary: 'Totals of the mesh', body: isMeshStatus, isPublic: true },
+  '/workers': { summary: 'All nodes, with slots, load and compilers', body: isWorkerList, isPublic: true },
   '/jobs': {
     summary: 'The latest compiler calls of all nodes, ordered by end time',
     body: isMeshJobs,
@@ -55,12 +57,15 @@ export const HTTP_PATHS: Readonly<Record<string, PathFacts>> = {
     type: 'text/event-stream',
     body: text,
   },
-  '/metrics': { summary: 'Prometheus metrics of this node', type: 'text/plain', body: text },
+  '/metrics': { summary: 'Prometheus metrics of this node', type: 'text/plain', body: text, isPublic: true },
   '/openapi.json': {
     summary: 'This description',
     body: fields({ openapi: text, info: fields({}), paths: fields({}), components: fields({}) }),
+    isPublic: true,
   },
 }
+
+const TOKEN = 'The file `http.token` in the state directory. On Linux, the node’s own user needs none.'
 
 const isError = fields({ error: text })
 
@@ -77,15 +82,18 @@ const NAMES: ReadonlyMap<Shape<unknown>, string> = new Map<Shape<unknown>, strin
 
 /** The OpenAPI description. Its schemas come from the shapes that define the responses' types. */
 export function openApi(version: string): object {
-  const paths = Object.entries(HTTP_PATHS).map(([path, { summary, type, body, parameters = [] }]) => {
+  const paths = Object.entries(HTTP_PATHS).map(([path, { summary, type, body, parameters = [], isPublic }]) => {
     const responses = { 200: response(summary, body, type), default: response('Why the request failed', isError) }
-    return [path, { get: { summary, parameters, responses } }] as const
+    return [path, { get: { summary, parameters, responses, security: isPublic ? [] : [{ token: [] }] } }] as const
   })
   return {
     openapi: '3.1.0',
     info: { title: 'hybridgrid node', version },
     paths: Object.fromEntries(paths),
-    components: { schemas: Object.fromEntries([...NAMES].map(([shape, name]) => [name, definitionOf(shape)])) },
+    components: {
+      schemas: Object.fromEntries([...NAMES].map(([shape, name]) => [name, definitionOf(shape)])),
+      securitySchemes: { token: { type: 'http', scheme: 'bearer', description: TOKEN } },
+    },
   }
 }
 

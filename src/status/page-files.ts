@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { FastifyPluginAsync } from 'fastify'
+import { PUBLIC } from './http-access.ts'
 
 /** The files of the web page, all in one directory. */
 const FILES = [
@@ -17,7 +18,7 @@ const POLICY =
 export function pageFiles(folder: string): FastifyPluginAsync {
   return async (app) => {
     for (const [path, file, type] of FILES) {
-      app.get(path, async (_request, reply) =>
+      app.get(path, PUBLIC, async (_request, reply) =>
         reply
           .type(type)
           .header('content-security-policy', POLICY)

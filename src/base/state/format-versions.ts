@@ -14,6 +14,8 @@ export const FORMAT_VERSIONS = {
   // Unmarked, so a later format needs another name: shell assignments, and empty files of which only the times count.
   'service.env': 1,
   'cache/imports': 1,
+  // Unmarked. Content that a version does not understand is replaced.
+  'http.token': 1,
   // Unmarked. Content that a version does not understand is a pause without an end.
   'pause.json': 1,
   // A field named `format`. A file that is a list has it in each entry, so that 0.3.0 can still read it.

@@ -5,6 +5,7 @@ import { askNetworks } from '../network-notices.ts'
 import { startDetached } from '../nodes/detach.ts'
 import { nodeBanner } from '../nodes/node-banner.ts'
 import { nodeSettings, SETTING_FLAGS, settingsWarnings } from '../nodes/node-settings.ts'
+import { withToken } from '../nodes/page-link.ts'
 import { leaveStarter, ownOrigin, starterOf } from '../nodes/starter.ts'
 
 export const nodeStart: Command = {
@@ -51,7 +52,7 @@ export const nodeStart: Command = {
         )
       },
     )
-    terminal.err(nodeBanner(status, settings, await askNetworks(context.ask)))
+    terminal.err(nodeBanner(withToken(status), settings, await askNetworks(context.ask)))
     return EXIT.ok
   },
 }

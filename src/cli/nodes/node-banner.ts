@@ -4,15 +4,15 @@ import type { NetworkStatus } from '../../status/networks.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
 import { networkLine } from '../network-notices.ts'
 import { textTable } from '../terminal/text-table.ts'
+import { type LinkedStatus, pageLink } from './page-link.ts'
 
 /** The banner that a node prints when it starts. */
 export function nodeBanner(
-  status: NodeStatus,
+  status: LinkedStatus,
   settings: Pick<Settings, 'port' | 'httpPort'>,
   networks: readonly NetworkStatus[] = [],
 ): string {
-  const host = status.httpHost.includes(':') ? `[${status.httpHost}]` : status.httpHost
-  const pages = status.httpPort === 0 ? 'none' : `http://${host}:${status.httpPort}/`
+  const pages = status.httpPort === 0 ? 'none' : pageLink(status)
   const rows = textTable([
     ['  id', status.id],
     ['  nodes', `port ${status.port}${otherThan(settings.port, status.port)}`],

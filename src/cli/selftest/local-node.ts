@@ -1,5 +1,4 @@
 import { get } from 'node:http'
-import { isIPv6 } from 'node:net'
 import { json } from 'node:stream/consumers'
 import { withDeadline } from '../../base/async/deadline.ts'
 import type { Clock } from '../../base/clock.ts'
@@ -17,6 +16,7 @@ import type { ProbeStatus } from '../../tools/cc/compatible/probe-listing.ts'
 import { type AskAgent, isSilence } from '../agent-client.ts'
 import { probesOf } from '../cc/compatible-hints.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
+import { pageLink } from '../nodes/page-link.ts'
 
 /** What the self-test asks the node on this machine. */
 export interface LocalNode {
@@ -67,8 +67,7 @@ export function localNode(
 }
 
 export function workersUrl({ httpHost, httpPort }: Pick<NodeStatus, 'httpHost' | 'httpPort'>): string {
-  const host = httpHost === '0.0.0.0' ? '127.0.0.1' : httpHost === '::' ? '::1' : httpHost
-  return `http://${isIPv6(host) ? `[${host}]` : host}:${httpPort}/workers`
+  return `${pageLink({ httpHost, httpPort })}workers`
 }
 
 /** Not with `fetch`, which refuses some ports and may go through a proxy. */

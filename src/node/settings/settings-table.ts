@@ -110,7 +110,7 @@ export const SETTINGS = {
     key: 'http-host',
     kind: hostName,
     fallback: () => '127.0.0.1',
-    help: 'The address on which the status page listens. The default admits only this machine; with `0.0.0.0`, other machines can open the page too.',
+    help: 'The address on which the status page listens. The default admits only this machine; with `0.0.0.0`, other machines see the list of machines and the metrics, and [with your token](access.md#the-http-port) also the builds.',
   }),
   peers: setting({
     flag: 'peer',
@@ -253,9 +253,9 @@ export const SETTINGS = {
     shape: 'value',
     variable: 'HG_CACHE_HTTP',
     key: 'cache-http',
-    kind: oneOf('loopback', 'any', 'off'),
-    fallback: () => 'loopback' as const,
-    help: "Who may use the mesh as a [remote cache for ccache, sccache or Bazel](gateway.md): `loopback` means programs on this machine, `any` means everyone who can reach the status page's port, and `off` means nobody.",
+    kind: oneOf('user', 'loopback', 'any', 'off'),
+    fallback: () => 'user' as const,
+    help: "Who may use the mesh as a [remote cache for ccache, sccache or Bazel](gateway.md): `user` means the node's user and whoever has its token, `loopback` means every user of this machine, `any` means everyone who can reach the status page's port, and `off` means nobody.",
   }),
   ahead: setting({
     flag: 'ahead',

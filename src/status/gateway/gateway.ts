@@ -7,7 +7,7 @@ import { ENTRIES_HELD_MAX_BYTES, ENTRY_MAX_BYTES, ENTRY_NAME_MAX_LENGTH } from '
 import { asBlobDigest } from '../../cache/digest.ts'
 import type { EntryContent, EntryName } from '../../cache/entry.ts'
 import type { FoundEntry, GatewayStore } from '../../cache/gateway-store.ts'
-import { type GatewayAccess, refusal } from './admission.ts'
+import type { Audience } from '../http-access.ts'
 
 export interface GatewayComponents {
   readonly entries: GatewayStore
@@ -16,11 +16,11 @@ export interface GatewayComponents {
 }
 
 export interface GatewayInit {
-  readonly access: GatewayAccess
+  readonly audience: Audience
 }
 
 /** Serves the cache as a plain HTTP store for ccache, sccache, Bazel and similar tools. Spec: docs/gateway.md */
-export function gateway({ entries, used }: GatewayComponents, { access }: GatewayInit): FastifyPluginAsync {
+export function gateway({ entries, used }: GatewayComponents, { audience }: GatewayInit): FastifyPluginAsync {
   const held = new ByteBudget(ENTRIES_HELD_MAX_BYTES)
 
   const entryMethods: Methods<EntryName> = {
@@ -71,8 +71,8 @@ export function gateway({ entries, used }: GatewayComponents, { access }: Gatewa
     app.removeAllContentTypeParsers()
     app.addContentTypeParser('*', (_request, _body, done) => done(null)) // Handlers read and bound the body.
     app.addHook('onRequest', async (request, reply) => {
-      const why = refusal({ remoteAddress: request.raw.socket.remoteAddress, headers: request.headers }, access)
-      if (why !== undefined) return refuse(reply.header('connection', 'close'), 403, why)
+      if (isFromWebPage(request))
+        return refuse(reply.header('connection', 'close'), 403, 'web pages may not access the cache')
       used()
     })
     const answer = async (request: FastifyRequest, reply: FastifyReply) => {
@@ -82,7 +82,7 @@ export function gateway({ entries, used }: GatewayComponents, { access }: Gatewa
         ? dispatch(FOLDER_METHODS, target.path, request, reply)
         : dispatch(entryMethods, target.name, request, reply)
     }
-    for (const url of ROUTES) app.all(url, { exposeHeadRoute: false }, answer)
+    for (const url of ROUTES) app.all(url, { exposeHeadRoute: false, config: { audience } }, answer)
   }
 }
 
@@ -106,6 +106,11 @@ function dispatch<T>(methods: Methods<T>, target: T, request: FastifyRequest, re
   if (method !== undefined) return method(target, request, reply)
   const allow = Object.keys(methods).join(', ')
   return refuse(reply.header('allow', allow), 405, `allowed methods: ${allow}`)
+}
+
+/** Only browsers send these headers. */
+function isFromWebPage({ headers }: FastifyRequest): boolean {
+  return headers.origin !== undefined || (headers['sec-fetch-site'] ?? 'none') !== 'none'
 }
 
 /** The Content-Length; undefined if it is missing or malformed. */

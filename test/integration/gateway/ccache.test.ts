@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { suite, type TestContext, test } from 'node:test'
 import { flushNodes } from '../../lab/nodes.ts'
 import { newerTool } from '../../setup/newer-tools.ts'
-import { folderOf, startGatewayNode, startTwoNodes, urlOf } from './gateway-node.ts'
+import { folderOf, requireToken, startGatewayNode, startTwoNodes, urlOf } from './gateway-node.ts'
 import { renamingProxy } from './renaming-proxy.ts'
 import { runTool } from './run-tool.ts'
 
@@ -78,6 +78,15 @@ suite('ccache, over the gateway', { skip }, () => {
       assert.deepEqual(second.remote, { hits: 1, misses: 0 })
       assert.deepEqual(second.object, first.object)
     }
+  })
+
+  test('needs the token where the node cannot tell who connects', async (t) => {
+    const node = await startGatewayNode(t)
+    const project = await projectOf(t)
+    const [storage, token] = [urlOf(node, '/cache/ccache'), requireToken(t, node)]
+    await project.compile(storage)
+    assert.equal((await project.compile(storage)).remote.hits, 0)
+    await project.hitsAfterMiss(storage.replace('//', `//hg:${token}@`))
   })
 
   test('goes on without it where it is off', async (t) => {

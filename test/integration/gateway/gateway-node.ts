@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -52,6 +53,14 @@ export async function startGatewayNode(
 /** Where a node's gateway is. */
 export function urlOf(node: RunningNode, path = ''): string {
   return `http://127.0.0.1:${node.httpPort}${path}`
+}
+
+/** Makes the nodes of this process behave as on macOS until the test ends, and returns the token. */
+export function requireToken(t: TestContext, node: GatewayNode): string {
+  const { platform } = process
+  Object.defineProperty(process, 'platform', { value: 'darwin' })
+  undo(t, () => void Object.defineProperty(process, 'platform', { value: platform }))
+  return readFileSync(join(node.home, 'http.token'), 'utf8').trim()
 }
 
 /** Two nodes that know each other, and no more. */

@@ -6,7 +6,7 @@ import { eventually } from '../../lab/eventually.ts'
 import { flushNodes } from '../../lab/nodes.ts'
 import { sccacheWithWebdav } from '../../setup/newer-tools.ts'
 import { startSccache } from '../sccache-server.ts'
-import { folderOf, startGatewayNode, startTwoNodes, urlOf } from './gateway-node.ts'
+import { folderOf, requireToken, startGatewayNode, startTwoNodes, urlOf } from './gateway-node.ts'
 import { runTool } from './run-tool.ts'
 
 const sccache = sccacheWithWebdav() ?? ''
@@ -24,6 +24,17 @@ suite('sccache, over the gateway as WebDAV', { skip }, () => {
     assert.deepEqual(second.object, first.object)
   })
 
+  test('hits with the token, where the node cannot tell who connects', async (t) => {
+    const node = await startGatewayNode(t)
+    const folder = await folderOf(t)
+    await writeFile(join(folder, 'main.c'), 'int main(void) { return 6; }\n')
+    const endpoint = urlOf(node, '/cache/sccache')
+    const more = { SCCACHE_WEBDAV_TOKEN: requireToken(t, node) }
+    assert.equal((await fetch(`${endpoint}/a`)).status, 403)
+    assert.equal((await compileOnce(t, endpoint, folder, more)).counts.writeErrors, 0)
+    assert.equal((await compileOnce(t, endpoint, folder, more)).counts.hits, 1)
+  })
+
   test('hits through one node what was compiled beside another', async (t) => {
     const [one, other] = await startTwoNodes(t)
     const folder = await folderOf(t)
@@ -31,7 +42,7 @@ suite('sccache, over the gateway as WebDAV', { skip }, () => {
     const first = await compileOnce(t, urlOf(one, '/cache/sccache'), folder)
     assert.equal(first.counts.misses, 1)
     await flushNodes(one.home)
-    const second = await compileOnce(t, urlOf(other, '/cache/sccache'), folder, 'READ_ONLY')
+    const second = await compileOnce(t, urlOf(other, '/cache/sccache'), folder, { SCCACHE_WEBDAV_RW_MODE: 'READ_ONLY' })
     assert.equal(second.counts.hits, 1)
     assert.deepEqual(second.object, first.object)
   })
@@ -42,18 +53,18 @@ async function compileOnce(
   t: TestContext,
   endpoint: string,
   folder: string,
-  mode: 'READ_WRITE' | 'READ_ONLY' = 'READ_WRITE',
+  more: Readonly<Record<string, string>> = {},
 ) {
   const object = join(folder, 'main.o')
   await rm(object, { force: true })
-  const settings = { SCCACHE_WEBDAV_ENDPOINT: endpoint, SCCACHE_WEBDAV_RW_MODE: mode, HOME: folder }
+  const settings = { SCCACHE_WEBDAV_ENDPOINT: endpoint, SCCACHE_WEBDAV_RW_MODE: 'READ_WRITE', HOME: folder, ...more }
   const run = { cwd: folder, env: await startSccache(t, sccache, settings) }
   const stats = () => runTool([sccache, '--show-stats', '--stats-format=json'], run)
   await runTool([sccache, 'gcc', '-O2', '-c', 'main.c', '-o', 'main.o'], run)
   // It answers before it has stored.
   const counts = await eventually('sccache has stored what it compiled', 20_000, async () => {
     const { stored, ...told } = countsIn(await stats())
-    return (mode === 'READ_ONLY' || told.misses === stored + told.writeErrors) && told
+    return (settings.SCCACHE_WEBDAV_RW_MODE === 'READ_ONLY' || told.misses === stored + told.writeErrors) && told
   })
   await runTool([sccache, '--stop-server'], run)
   return { object: await readFile(object), counts }

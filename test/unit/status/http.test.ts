@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict'
 import { createServer, type ListenOptions, Server } from 'node:net'
 import { suite, test } from 'node:test'
+import type { FastifyInstance } from 'fastify'
 import { StatusStartError, startStatusServer } from '../../../src/status/http.ts'
 import { statusPages } from '../../../src/status/http-pages.ts'
 import { HTTP_PATHS } from '../../../src/status/openapi.ts'
+import { ACCESS, OTHER_USER, TOKEN } from './gateway/gateway-rig.ts'
 
 const app = statusPages({
   page: async (path) => ({ view: 'coordinator', json: JSON.stringify({ path }) }),
   also: [],
   version: '1',
+  access: ACCESS,
 })
 const LOCAL = { host: 'localhost:8080' }
 
@@ -64,7 +67,12 @@ suite('the status pages', () => {
   })
 
   test('do not leak error details', async () => {
-    const faulty = statusPages({ page: () => Promise.reject(new Error('secret')), also: [], version: '1' })
+    const faulty = statusPages({
+      page: () => Promise.reject(new Error('secret')),
+      also: [],
+      version: '1',
+      access: ACCESS,
+    })
     const reply = await faulty.inject({ url: '/status', headers: LOCAL })
     assert.equal(reply.statusCode, 500)
     assert.doesNotMatch(reply.body, /secret/)
@@ -74,7 +82,7 @@ suite('the status pages', () => {
     const page = () => Promise.reject(new Error('nobody asks'))
     // RFC 5737 keeps this address for examples: no machine has it.
     await assert.rejects(
-      startStatusServer({ page, also: [], version: '1' }, { host: '192.0.2.1', port: 0 }),
+      startStatusServer({ page, also: [], version: '1', access: ACCESS }, { host: '192.0.2.1', port: 0 }),
       (error: unknown) => {
         assert.ok(error instanceof StatusStartError)
         assert.equal(error.reason.code, 'STATUS_HOST_FOREIGN')
@@ -86,7 +94,10 @@ suite('the status pages', () => {
 
   test('ask for a restart if they cannot be loaded', async (t) => {
     const fail = () => Promise.reject(new Error('the file is gone'))
-    const server = await startStatusServer({ page: fail, also: [fail], version: '1' }, { host: '127.0.0.1', port: 0 })
+    const server = await startStatusServer(
+      { page: fail, also: [fail], version: '1', access: ACCESS },
+      { host: '127.0.0.1', port: 0 },
+    )
     t.after(() => server.stop())
     const reply = await fetch(`http://127.0.0.1:${server.port}/healthz`)
     assert.equal(reply.status, 503)
@@ -99,7 +110,10 @@ suite('the status pages', () => {
     const address = other.address()
     assert(typeof address === 'object' && address !== null)
     const page = async () => ({ view: 'own', json: '[]' }) as const
-    const server = await startStatusServer({ page, also: [], version: '1' }, { host: '127.0.0.1', port: address.port })
+    const server = await startStatusServer(
+      { page, also: [], version: '1', access: ACCESS },
+      { host: '127.0.0.1', port: address.port },
+    )
     try {
       assert.notEqual(server.port, address.port)
       const reply = await fetch(`http://127.0.0.1:${server.port}/workers`)
@@ -112,6 +126,38 @@ suite('the status pages', () => {
   })
 })
 
+suite('a route that names no audience', () => {
+  const ask = async (url: string, authorization?: string, access = ACCESS, remoteAddress = OTHER_USER) => {
+    const page = () => Promise.reject(new Error('nobody asks'))
+    const also = [async (routes: FastifyInstance) => void routes.get('/new', async () => 'secret')]
+    const headers = { ...LOCAL, cookie: `token=${TOKEN}`, ...(authorization && { authorization }) }
+    return (await statusPages({ page, also, version: '1', access }).inject({ url, headers, remoteAddress })).statusCode
+  }
+  const basic = (credentials: string) => `Basic ${btoa(credentials)}`
+
+  test('answers only the node’s user', async () => {
+    assert.deepEqual([await ask('/new', undefined, ACCESS, '127.0.0.1'), await ask('/new')], [200, 403])
+  })
+
+  test('takes the token as a bearer token, a password or a parameter', async () => {
+    for (const authorization of [`Bearer ${TOKEN}`, `bearer ${TOKEN}`, basic(`hg:${TOKEN}`)])
+      assert.equal(await ask('/new', authorization), 200, authorization)
+    assert.equal(await ask(`/new?last=1&token=${TOKEN}`), 200)
+  })
+
+  test('takes no other token, and no empty one if the node has none', async () => {
+    for (const authorization of [
+      `Bearer ${TOKEN}0`,
+      `Bearer ${TOKEN.slice(1)}`,
+      basic(`${TOKEN}:`),
+      'Basic %',
+      'Bearer',
+    ])
+      assert.equal(await ask('/new', authorization), 403, authorization)
+    assert.equal(await ask('/new?token=', undefined, { ...ACCESS, token: undefined }), 403)
+  })
+})
+
 test('a port that Windows has reserved for Hyper-V is replaced by a free one', async (t) => {
   const reserved = 19699
   const { listen } = Server.prototype
@@ -120,7 +166,12 @@ test('a port that Windows has reserved for Hyper-V is replaced by a free one', a
     process.nextTick(() => this.emit('error', Object.assign(new Error('listen EACCES'), { code: 'EACCES' })))
     return this
   })
-  const pages = { page: async () => ({ view: 'coordinator', json: '{}' }) as const, also: [], version: '1' }
+  const pages = {
+    page: async () => ({ view: 'coordinator', json: '{}' }) as const,
+    also: [],
+    version: '1',
+    access: ACCESS,
+  }
   const server = await startStatusServer(pages, { host: '127.0.0.1', port: reserved })
   await server.stop()
   assert.ok(server.port > 0 && server.port !== reserved)

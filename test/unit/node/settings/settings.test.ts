@@ -38,7 +38,7 @@ suite('settings', () => {
       shipToolchains: true,
       shipCuda: false,
       toolchainSize: 2 * 1024 ** 3,
-      cacheHttp: 'loopback',
+      cacheHttp: 'user',
       ahead: 'peers',
       coordinatorRole: false,
       logLevel: 'info',

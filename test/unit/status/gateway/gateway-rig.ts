@@ -1,10 +1,18 @@
 import type { FastifyInstance, InjectOptions } from 'fastify'
 import { type GatewayStore, LocalEntries } from '../../../../src/cache/gateway-store.ts'
-import type { GatewayAccess } from '../../../../src/status/gateway/admission.ts'
 import { gateway } from '../../../../src/status/gateway/gateway.ts'
+import type { AccessComponents, Audience } from '../../../../src/status/http-access.ts'
 import { statusPages } from '../../../../src/status/http-pages.ts'
 import { CacheBench, KIB } from '../../cache/cache-rig.ts'
 import { fakeSignatures } from '../../cache/memory-store.ts'
+
+export const TOKEN = '0123456789abcdef0123456789abcdef'
+/** In these tests, only the node's user connects from 127.0.0.1. */
+export const OTHER_USER = '127.0.0.2'
+export const ACCESS: AccessComponents = {
+  token: TOKEN,
+  isOwnConnection: async ({ remoteAddress }) => remoteAddress === '127.0.0.1',
+}
 
 type Answer = Awaited<ReturnType<GatewayBench['ask']>>
 
@@ -14,27 +22,27 @@ export class GatewayBench {
   readonly app: FastifyInstance
   used = 0
 
-  private constructor(bench: CacheBench, access: GatewayAccess, entries: GatewayStore) {
+  private constructor(bench: CacheBench, audience: Audience, entries: GatewayStore) {
     this.bench = bench
     const used = () => {
       this.used += 1
     }
     const page = async () => ({ view: 'own', json: '[]' }) as const
-    this.app = statusPages({ page, version: '1', also: [gateway({ entries, used }, { access })] })
+    this.app = statusPages({ page, version: '1', access: ACCESS, also: [gateway({ entries, used }, { audience })] })
   }
 
-  static async started(access: GatewayAccess = 'loopback', maxBytes = 1024 * KIB): Promise<GatewayBench> {
+  static async started(audience: Audience = 'user', maxBytes = 1024 * KIB): Promise<GatewayBench> {
     const bench = await CacheBench.started(maxBytes)
     const entries = new LocalEntries(
       { clock: bench.clock, ...bench.cache, signatures: fakeSignatures('here'), producer: 'here' },
       { maxBytes },
     )
-    return new GatewayBench(bench, access, entries)
+    return new GatewayBench(bench, audience, entries)
   }
 
   /** Over a store that the test owns. */
   static over(entries: GatewayStore): GatewayBench {
-    return new GatewayBench(new CacheBench(), 'loopback', entries)
+    return new GatewayBench(new CacheBench(), 'user', entries)
   }
 
   /** Async, because what `inject` returns is asked only once it is waited for. */

@@ -1,45 +1,40 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
-import { isLoopback, refusal } from '../../../../src/status/gateway/admission.ts'
-import { GatewayBench } from './gateway-rig.ts'
+import { GatewayBench, OTHER_USER, TOKEN } from './gateway-rig.ts'
 
 suite('who may use the gateway', () => {
-  for (const address of ['127.0.0.1', '127.1.2.3', '::1', '::ffff:127.0.0.1']) {
-    test(`${address} is this machine`, () => assert.equal(isLoopback(address), true))
-  }
-
-  for (const address of [
-    undefined,
-    '',
-    '10.0.0.1',
-    '::ffff:10.0.0.1',
-    '::',
-    '1127.0.0.1',
-    '127.0.0.1.evil',
-    'fe80::1',
-  ]) {
-    test(`${address} is not this machine`, () => assert.equal(isLoopback(address), false))
-  }
-
-  test('other machines only where they are let in', () => {
-    const caller = { remoteAddress: '10.0.0.7', headers: {} }
-    assert.match(refusal(caller, 'loopback') ?? '', /--cache-http any/)
-    assert.equal(refusal(caller, 'any'), undefined)
-  })
-
-  for (const headers of [{ origin: 'http://localhost:8080' }, { origin: 'null' }, { 'sec-fetch-site': 'cross-site' }]) {
-    test(`no page behind ${JSON.stringify(headers)}, not even a local one`, () => {
-      assert.match(refusal({ remoteAddress: '127.0.0.1', headers }, 'any') ?? '', /web pages/)
+  const OTHER_MACHINE = '10.0.0.7'
+  for (const [audience, expected] of [
+    ['user', [201, 403, 403, 201]],
+    ['loopback', [201, 201, 403, 201]],
+    ['any', [201, 201, 201, 201]],
+  ] as const) {
+    test(`with ${audience}: the user, another user, another machine, and one with the token`, async () => {
+      const bench = await GatewayBench.started(audience)
+      const withToken = { remoteAddress: OTHER_MACHINE, headers: { authorization: `Bearer ${TOKEN}` } }
+      const codes: number[] = []
+      for (const caller of [{}, { remoteAddress: OTHER_USER }, { remoteAddress: OTHER_MACHINE }, withToken])
+        codes.push((await bench.ask('PUT', '/cache/x/a', { ...caller, payload: 'a' })).statusCode)
+      assert.deepEqual(codes, expected)
     })
   }
 
-  test('who types the URL', () => {
-    assert.equal(refusal({ remoteAddress: '::1', headers: { 'sec-fetch-site': 'none' } }, 'loopback'), undefined)
+  for (const headers of [{ origin: 'http://localhost:8080' }, { origin: 'null' }, { 'sec-fetch-site': 'cross-site' }]) {
+    test(`no page behind ${JSON.stringify(headers)}, not even a local one`, async () => {
+      const bench = await GatewayBench.started('any')
+      assert.equal((await bench.ask('GET', '/cache/x/a', { headers })).statusCode, 403)
+    })
+  }
+
+  test('who types the URL', async () => {
+    const bench = await GatewayBench.started()
+    assert.equal((await bench.ask('GET', '/cache/x/a', { headers: { 'sec-fetch-site': 'none' } })).statusCode, 404)
   })
 })
 
 suite('who may not use the gateway', () => {
   const foreign: readonly [string, object][] = [
+    ['another user', { remoteAddress: OTHER_USER }],
     ['another machine', { remoteAddress: '10.0.0.7' }],
     ['a page of the web', { headers: { origin: 'https://evil.example' } }],
     ['a page of the web that points its name at us', { headers: { host: 'evil.example' } }],
