@@ -206,7 +206,12 @@ async function listenIn(folder: string, accept: (socket: Socket) => void): Promi
   if (!isPipe) await rm(address, { force: true }) // Left by a killed node. The caller has ruled out a live one.
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
-    nearAgent(folder, (path) => server.listen({ path, backlog: LAUNCHERS_MAX }, () => resolve()))
+    const umask = process.umask(0o077) // Nobody else may connect before the chmod.
+    try {
+      nearAgent(folder, (path) => server.listen({ path, backlog: LAUNCHERS_MAX }, () => resolve()))
+    } finally {
+      process.umask(umask)
+    }
   })
   if (!isPipe) await chmod(address, 0o600) // Any client of this socket can have files written as this user.
   return server

@@ -1,9 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { dirname, isAbsolute, join } from 'node:path'
+import { isAbsolute, join } from 'node:path'
 import { fields, text } from '../base/data/shape.ts'
+import { findPackage } from '../base/files/find-package.ts'
 
 /** The directory in which this package is installed. */
-export const packageFolder: string = findPackage(import.meta.dirname)
+export const packageFolder: string = findPackage()
 
 /** The package as `bin/hg` found it, with links and `..` left in. `packageFolder` may be a copy in the user's cache. */
 export function installedFolder({ env, cwd }: { readonly env: NodeJS.ProcessEnv; readonly cwd: string }): string {
@@ -51,12 +52,6 @@ export function programCommand(program: 'hg' | 'hgbuild'): readonly string[] {
     ? join(packageFolder, 'src', 'cli', `${program}.ts`)
     : join(packageFolder, 'dist', `${program}.js`)
   return [process.execPath, ...new Set([...HEAP_FLAGS, ...process.execArgv]), file]
-}
-
-function findPackage(folder: string): string {
-  if (existsSync(join(folder, 'package.json'))) return folder
-  const above = dirname(folder)
-  return above === folder ? import.meta.dirname : findPackage(above)
 }
 
 function readVersion(file: string): string {

@@ -30,6 +30,8 @@ export const STARTING_FOLDER = 'starting'
 
 /** The recursion guard, set for everything a launcher starts: a colon-separated list of the compilers found so far. */
 export const GUARD_VARIABLE = 'HG_LAUNCHER_ACTIVE'
+/** Makes the launcher on Windows exit with 0 only if its standard input is a pipe to a process of the same user. */
+export const CHECK_PIPE_OPTION = '--check-pipe-owner'
 /** Names a followed wrapper's call to the agent. */
 export const CALL_VARIABLE = 'HG_WRAPPER_CALL'
 /** The path of the library that follows wrappers. */

@@ -44,8 +44,7 @@ static TOKEN_USER *user_of(HANDLE process) {
   return user;
 }
 
-/* The agent can make us write files, and anyone can create a pipe with this name, so it must run as our user. */
-static bool is_trusted(HANDLE pipe) {
+bool is_own_pipe(HANDLE pipe) {
   ULONG id;
   if (!GetNamedPipeServerProcessId(pipe, &id)) return false;
   HANDLE server = OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, FALSE, id);
@@ -66,7 +65,7 @@ bool connect_to_agent(void) {
   if (agent == INVALID_HANDLE_VALUE) return false;
   reading.hEvent = CreateEventW(NULL, TRUE, FALSE, NULL);
   writing.hEvent = CreateEventW(NULL, TRUE, FALSE, NULL);
-  if (is_trusted(agent)) return true;
+  if (is_own_pipe(agent)) return true;
   disconnect_agent();
   return false;
 }

@@ -14,4 +14,7 @@ HANDLE agent_read_event(void);
 
 bool is_agent_connected(void);
 
+/* The agent can make us write files, and anyone can create a pipe with its name, so it must run as our user. */
+bool is_own_pipe(HANDLE pipe);
+
 #endif

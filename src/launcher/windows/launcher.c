@@ -6,19 +6,23 @@
  */
 #include "../platform.h"
 
+#include <string.h>
 #include <windows.h>
 
 #include "../agent-socket.h"
 #include "../compiler-name.h"
+#include "../constants.h"
 #include "../ending.h"
 #include "../find-compiler.h"
 #include "../session.h"
 #include "../user-path.h"
+#include "agent-pipe.h"
 #include "call.h"
 #include "interrupts.h"
 #include "wide.h"
 
-int main(void) {
+int main(int count, char **args) {
+  if (count == 2 && strcmp(args[1], CHECK_PIPE_OPTION) == 0) return !is_own_pipe(GetStdHandle(STD_INPUT_HANDLE));
   install_interrupt_handler();
   struct call call = read_windows_call();
   prepare_ending(&call);
