@@ -75,10 +75,12 @@ const STATE = new Set([
   'service.xml',
   'settings',
   'start.lock',
+  'steps',
   'work',
 ])
 
-function isState(name: string): boolean {
+/** Whether an entry of a state directory is ours. */
+export function isState(name: string): boolean {
   return (
     STATE.has(name) ||
     /^(identity(-\w+)?\.key|(history|includes|outputs|recipes|result-folders|sources)\.sqlite.*)$/.test(name)

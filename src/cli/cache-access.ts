@@ -13,6 +13,7 @@ import type { Context } from './command.ts'
 import { noNode } from './exit-codes.ts'
 import { asDirectoryOwner } from './nodes/directory-owner.ts'
 import { nodeSettings } from './nodes/node-settings.ts'
+import { closeStateDirectory } from './nodes/state-directory.ts'
 
 /** The local cache, accessed through the node, or directly on disk if no node is running. */
 export interface CacheAccess {
@@ -61,6 +62,7 @@ export async function withStoppedCache<T>(context: Context, work: (stopped: Stop
   // No size limit: the node may have been started with a larger one, and these commands must not evict anything.
   const init = { folder: join(stateDirectory, 'cache'), maxBytes: Number.POSITIVE_INFINITY }
   return asDirectoryOwner(stateDirectory, async () => {
+    closeStateDirectory(stateDirectory)
     for (const folder of agentFolders(stateDirectory)) withdrawState(folder) // The rules for results may change.
     const file = stateFile(silentLog, stateDirectory, RESULT_RULES_FILE)
     const rules = new ResultRules({ clock, log: silentLog, file })

@@ -69,9 +69,9 @@ export async function openCache({
   return { ...cache, results: allowedResults(cache.results, rules), rules }
 }
 
-/** Sandboxed compiles read blobs as another user, so the umask is overridden. The state directory stays private. */
+/** Sandboxed compiles read blobs as another user, so the umask is overridden. The directory above is private. */
 function makeContentFolder(folder: string): void {
-  makeFolder(folder)
+  makeFolder(folder, 0o700)
   chmodSync(folder, 0o755)
 }
 

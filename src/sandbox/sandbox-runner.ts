@@ -67,6 +67,7 @@ export async function createSandboxRunner(
 ): Promise<CompilerRunner> {
   rmSync(workFolder, { recursive: true, force: true })
   const folder = join(workFolder, components.random.hex(4))
+  makeFolder(workFolder, 0o700)
   makeFolder(folder)
   const plainFolder = realpathSync(folder) // As compilers will see it.
   const elsewhere = await platformConfinement(plainFolder, helper, limits)

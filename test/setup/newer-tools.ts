@@ -22,7 +22,7 @@ export function newerTool(name: (typeof TOOLS)[number]): string | undefined {
 /** An sccache that can use a WebDAV store. Undefined when there is none. */
 export function sccacheWithWebdav(): string | undefined {
   return ['sccache', newerTool('sccache')].find((program) => {
-    const { stdout } = spawnSync(program ?? '', ['--help'], { encoding: 'utf8' })
+    const { stdout } = spawnSync(program ?? 'false', ['--help'], { encoding: 'utf8' })
     return /^\s*WebDAV:\s*true$/m.test(stdout ?? '')
   })
 }

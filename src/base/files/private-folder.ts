@@ -1,4 +1,4 @@
-import { lstatSync, mkdirSync } from 'node:fs'
+import { chmodSync, lstatSync, mkdirSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { userId } from '../system/user-id.ts'
@@ -29,11 +29,21 @@ export function isPrivateFolder(folder: string): boolean {
   return [dirname(folder), folder].every(isOwned)
 }
 
+/** Takes all rights from other users, if the path is this user's. A disk without permissions is no error. */
+export function closeToOthers(path: string): void {
+  ifThere(() => {
+    const { uid, mode } = statSync(path)
+    if (uid === userId() && (mode & 0o077) !== 0) chmodSync(path, mode & 0o7700)
+  })
+}
+
 function makeOwned(folder: string): boolean {
   try {
     mkdirSync(folder, { mode: 0o700 })
   } catch {
-    // It may already exist. Only its ownership matters.
+    // It may exist already. If others could write to it, its contents cannot be trusted.
+    const stat = ifThere(() => lstatSync(folder))
+    if (stat?.isDirectory() && (stat.mode & 0o022) === 0) closeToOthers(folder)
   }
   return isOwned(folder)
 }

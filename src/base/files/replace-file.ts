@@ -4,7 +4,7 @@ import { makeFolder } from './make-folder.ts'
 
 /** Atomically replaces a file with one that only this user can read, creating its directory if necessary. */
 export async function replaceFile(file: string, content: string | Uint8Array): Promise<void> {
-  makeFolder(dirname(file))
+  makeFolder(dirname(file), 0o700)
   const temporary = `${file}.${process.pid}.tmp`
   try {
     // Without `flush`, a power cut can keep the rename and lose the content.

@@ -274,6 +274,7 @@ export class CacheFiles {
 
   async #makeFolder(folder: string): Promise<void> {
     if (this.#foldersMade.has(folder)) return
+    if (this.#foldersMade.size === 0) await this.#disk.makeFolder(this.#folder, 0o700) // It hides all that is below.
     await this.#disk.makeFolder(`${this.#folder}/${folder}`)
     this.#foldersMade.add(folder)
   }

@@ -36,8 +36,8 @@ export interface Disk {
   rename(from: string, to: string): Promise<void>
   /** Succeeds if the file does not exist. */
   remove(path: string): Promise<void>
-  /** Creates a directory and its parents. Succeeds if it exists. */
-  makeFolder(path: string): Promise<void>
+  /** Creates a directory and its parents. Succeeds if it exists. By default, all users may read them. */
+  makeFolder(path: string, mode?: number): Promise<void>
   /** The names in a directory, or none if it does not exist. */
   list(folder: string): Promise<readonly string[]>
   setMtime(path: string, mtimeMs: number): Promise<void>

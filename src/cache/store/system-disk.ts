@@ -98,7 +98,7 @@ export const systemDisk: Disk = {
   write: (path, bytes) => orDiskError(writeNew(path, bytes)),
   rename: (from, to) => orDiskError(renameNow(from, to)),
   remove: (path) => orDiskError(removing(path, { force: true })),
-  makeFolder: (path) => orDiskError(makeFoldersNow(path)),
+  makeFolder: (path, mode = FOLDER_MODE) => orDiskError(makeFoldersNow(path, mode)),
   list: async (folder) => {
     try {
       return await listing(folder)
@@ -144,11 +144,11 @@ async function renameNow(from: string, to: string): Promise<void> {
 }
 
 /** Synchronous for the same reason as `renameNow`. */
-async function makeFoldersNow(path: string): Promise<void> {
+async function makeFoldersNow(path: string, mode: number): Promise<void> {
   // Usually just the last one is missing.
-  const first = ifThere(() => mkdirSync(path, FOLDER_MODE) ?? path) ?? makeFolder(path, FOLDER_MODE)
+  const first = ifThere(() => mkdirSync(path, mode) ?? path) ?? makeFolder(path, mode)
   if (first === undefined) return // All of them existed.
-  for (let made = path; made.length >= first.length; made = dirname(made)) chmodSync(made, FOLDER_MODE) // Overrides the umask.
+  for (let made = path; made.length >= first.length; made = dirname(made)) chmodSync(made, mode) // Overrides the umask.
 }
 
 async function orDiskError<T>(work: Promise<T>): Promise<T> {

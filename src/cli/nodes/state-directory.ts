@@ -1,14 +1,17 @@
-import { accessSync, constants, statSync, symlinkSync } from 'node:fs'
+import { accessSync, constants, lstatSync, statSync, symlinkSync } from 'node:fs'
 import { dirname, join, sep } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { errnoOf, messageOf } from '../../base/errors.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { makeFolder } from '../../base/files/make-folder.ts'
-import { makePrivateFolder, privateFolder } from '../../base/files/private-folder.ts'
+import { namesIn } from '../../base/files/names-in.ts'
+import { closeToOthers, makePrivateFolder, privateFolder } from '../../base/files/private-folder.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
 import { SETTINGS_LINK } from '../../base/state/settings-folder.ts'
 import { type StateFolderInputs, stateFolder, userHome } from '../../base/state/state-folder.ts'
 import { databaseHome } from '../../base/system/user-home.ts'
+import { userId } from '../../base/system/user-id.ts'
+import { isState } from '../belongings.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { otherOwner, ownerMarker } from './directory-owner.ts'
 import { belongsToOtherMachine, isListening } from './state-directory-owner.ts'
@@ -43,9 +46,10 @@ export async function chooseStateDirectory({ clock, startsNode, ...inputs }: Sta
   return substitute
 }
 
-/** Creates the state directory if necessary. Throws `CommandError` on failure. */
+/** Creates the state directory if necessary, and makes it private. Throws `CommandError` on failure. */
 export function makeStateDirectory(stateDirectory: string): void {
   try {
+    if (isInTmp(stateDirectory) && !makePrivateFolder(stateDirectory)) throw new Error('other users can write there')
     makeFolder(stateDirectory, 0o700)
   } catch (error) {
     const why = errnoOf(error) || messageOf(error)
@@ -55,7 +59,27 @@ export function makeStateDirectory(stateDirectory: string): void {
       'set HG_HOME to a writable directory',
     )
   }
+  closeStateDirectory(stateDirectory)
 }
+
+/**
+ * Hides a state directory that was made or copied with an open mode. Closing its top level covers all that is below.
+ * The directory itself stays open if it holds files that are not ours, or is meant for all users, as /tmp is.
+ */
+export function closeStateDirectory(stateDirectory: string): void {
+  const names = namesIn(stateDirectory)
+  const isShared = ((ifThere(() => statSync(stateDirectory).mode) ?? 0) & STICKY) !== 0
+  if (!isShared && names.every(isState)) closeToOthers(stateDirectory)
+  for (const name of names.filter((each) => isState(each) && each !== SETTINGS_LINK)) {
+    const path = join(stateDirectory, name)
+    const entry = ifThere(() => lstatSync(path))
+    // The cache may be a link to another disk. A linked file, such as a config.toml in /etc, may serve others too.
+    const isOurs = !entry?.isSymbolicLink() || (entry.uid === userId() && ifThere(() => statSync(path).isDirectory()))
+    if (isOurs) closeToOthers(path)
+  }
+}
+
+const STICKY = 0o1000
 
 /** Whether this is a fallback state directory in /tmp, which may be backed by memory. */
 export function isInTmp(stateDirectory: string): boolean {

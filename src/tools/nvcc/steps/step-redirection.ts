@@ -97,7 +97,7 @@ export class StepRedirection {
     const isWritten = () => disk.read(this.#script)?.toString() === SCRIPT.text
     if (isWritten()) return true
     ifThere(() => {
-      makeFolder(dirname(this.#script))
+      makeFolder(dirname(this.#script), 0o700)
       writeFileSync(`${this.#script}.new`, SCRIPT.text, { mode: 0o755 })
       renameSync(`${this.#script}.new`, this.#script)
     })
