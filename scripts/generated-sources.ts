@@ -10,6 +10,7 @@ import { ARCHITECTURES } from '../src/base/programs/compiler-name.ts'
 import { DEFAULT_TOOL } from '../src/base/programs/tool-names.ts'
 import { HASHED_BYTES } from '../src/execution/privacy/file-parts.ts'
 import { MARKER_NAME } from '../src/execution/privacy/marker.ts'
+import { FACT_CODES, RECORD_FLAGS } from '../src/protocols/launcher-facts.ts'
 import * as messages from '../src/protocols/launcher-messages.ts'
 import { SCAN_DEPS } from '../src/toolchain/compiler-names.ts'
 import { FAMILIES } from '../src/tools/cc/families/families.ts'
@@ -87,6 +88,8 @@ function constants(): string {
     enumeration('path_check', records.PATH_CHECKS, 'CHECK_'),
     enumeration('path_type', records.PATH_TYPES, 'TYPE_'),
     enumeration('record_failure', { none: 0, ...records.RECORD_FAILURES }, 'FAILURE_'),
+    enumeration('fact', FACT_CODES, 'FACT_'),
+    enumeration('record_flag', RECORD_FLAGS, 'RECORD_'),
     enumeration('operation', messages.OPERATION_CODES, 'FAILED_'),
   ].join('')
 }

@@ -5,8 +5,10 @@ import { coalesceWrites } from '../base/async/write-coalescing.ts'
 import type { Clock } from '../base/clock.ts'
 import { bytesOf, type Content } from '../base/data/content.ts'
 import type { PathState } from '../base/files/path-states.ts'
+import { TRACED_VIEW } from '../base/launcher/launcher-constants.ts'
 import { OFFLOADS_EAGERLY } from '../base/limits/eager-offload.ts'
 import { LAUNCHER_DATA_CHUNK_BYTES, LAUNCHER_SILENCE_MS, PLACES_COMPARED_MAX_BYTES } from '../base/limits/limits.ts'
+import { isProcessPath } from '../base/paths/process-path.ts'
 import type { CheckableFile } from '../cache/store/blob-store.ts'
 import {
   type ChildRequest,
@@ -20,7 +22,6 @@ import type { StatBatch } from '../inputs/batch-checks.ts'
 import { encodeDataHead, encodeToLauncher } from '../protocols/launcher-codec.ts'
 import type { FromLauncher, ToLauncher } from '../protocols/launcher-messages.ts'
 import type { BuildLauncher } from './build-launcher.ts'
-import { withFacts } from './hello-facts.ts'
 import { LauncherChildren } from './launcher-children.ts'
 
 const GONE = new Error('the launcher is gone')
@@ -60,7 +61,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
 
   constructor(
     { clock, socket, timeSlice, arrivals }: SocketLauncherComponents,
-    { hello, hasScreen }: Pick<BuildLauncher, 'hello' | 'hasScreen'>,
+    { hello: { pid, ...hello }, hasScreen }: Omit<Extract<FromLauncher, { type: 'build' }>, 'type'>,
   ) {
     this.#clock = clock
     this.#writtenAt = clock.now()
@@ -69,12 +70,11 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     })
     this.#socket = socket
     this.#coalesce = coalesceWrites(socket)
-    const reported = withFacts(hello)
-    this.pid = reported.pid
-    this.hello = reported.hello
+    this.pid = pid
+    this.hello = withOwnView(hello)
     this.arrivals = arrivals
     this.timeSlice = timeSlice && (() => untilAborted(timeSlice(), this.closed))
-    // Only a launcher of this version names a record, and others lack the command.
+    // Only a launcher that names a record has the command.
     this.statBatch = this.hello.record && ((paths) => this.#stat(paths))
     this.hasScreen = hasScreen
     this.closed = this.#closing.signal
@@ -221,4 +221,15 @@ function ignoreWriteErrors(socket: Socket, onWritten: () => void): void {
   }
   socket._write = (chunk, encoding, done) => write.call(socket, chunk, encoding, ignoring(done))
   if (writeAll) socket._writev = (chunks, done) => writeAll.call(socket, chunks, ignoring(done))
+}
+
+/** Takes account of how the launcher's view of the files differs from the node's. */
+export function withOwnView(hello: LauncherHello): LauncherHello {
+  const { cwd, realCwd, fileView } = hello
+  return {
+    ...hello,
+    ...(fileView.endsWith(TRACED_VIEW) && { isTraced: true }),
+    // Such a path would lead the node to its own directory.
+    ...(isProcessPath(cwd) && (realCwd ? { cwd: realCwd } : { fileView: `${fileView} ${cwd}` })),
+  }
 }

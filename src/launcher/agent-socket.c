@@ -199,12 +199,10 @@ static bool are_streams_separate(void) {
   return out.st_dev != err.st_dev || out.st_ino != err.st_ino;
 }
 
-/* The working directory without symlinks as an environment entry. NULL if the agent could not read it. */
-static char *real_folder_entry(void) {
+/* The working directory without symlinks. NULL if the agent could not read it. */
+static char *real_folder(void) {
   char *real[] = {getcwd(NULL, 0), NULL};
-  char *entry = real[0] != NULL && all_utf8(real) ? text("HG_REAL_CWD=%s", real[0]) : NULL;
-  free(real[0]);
-  return entry;
+  return real[0] != NULL && all_utf8(real) ? real[0] : NULL;
 }
 
 int stream_flags(int wanted) {
@@ -236,7 +234,7 @@ static bool put_call(struct bytes *frame, const struct call *call, int streams, 
 
 bool describe_call(struct bytes *description, const struct call *call) {
   if (!put_call(description, call, 0, "")) return false;
-  char *facts[] = {real_folder_entry(), call->is_relative ? call->called_path : NULL};
+  char *facts[] = {real_folder(), call->is_relative ? call->called_path : NULL};
   for (size_t at = 0; at < sizeof facts / sizeof *facts; at++) put_string(description, facts[at] == NULL ? "" : facts[at]);
   return true;
 }
@@ -259,19 +257,39 @@ bool put_brief_hello(struct bytes *frame, const struct call *call) {
   return true;
 }
 
-static char *record_entry;
+static struct named_record record;
 
-void name_record_in_hello(char *entry) { record_entry = entry; }
+void name_record_in_hello(struct named_record named) { record = named; }
 
-static bool send_call(struct bytes *frame, const struct call *call, char *real_folder, char *utc_offset) {
+static void put_string_fact(struct bytes *frame, enum fact fact, const char *value) {
+  if (value == NULL) return;
+  put_u8(frame, (uint8_t)fact);
+  put_string(frame, value);
+}
+
+static void put_process_fact(struct bytes *frame, enum fact fact, long pid) {
+  if (pid == 0) return;
+  put_u8(frame, (uint8_t)fact);
+  put_u32(frame, (uint32_t)pid);
+}
+
+static bool send_call(struct bytes *frame, const struct call *call) {
   const char *view = text("%s%s", file_view(), is_traced() ? TRACED_VIEW : "");
   if (!put_call(frame, call, stream_flags(~0), view)) return false;
-  char *facts[] = {terminal_width(), record_entry, real_folder, utc_offset, text("HG_LAUNCHER_PID=%ld", (long)getpid())};
-  char *added[sizeof facts / sizeof *facts + 1] = {NULL};
-  for (size_t at = 0, count = 0; at < sizeof facts / sizeof *facts; at++)
-    if (facts[at] != NULL) added[count++] = facts[at];
-  put_list_and(frame, environ, added);
-  if (call->is_relative) put_string(frame, call->called_path);
+  put_list_and(frame, environ, (char *[]){terminal_width(), NULL});
+  put_string_fact(frame, FACT_CALLED_AS, call->is_relative ? call->called_path : NULL);
+  put_string_fact(frame, FACT_REAL_CWD, real_folder());
+  put_utc_offset(frame);
+  put_process_fact(frame, FACT_PID, getpid());
+  put_process_fact(frame, FACT_COMMAND_TRACER, command_tracer());
+  if (record.name != NULL) {
+    put_u8(frame, FACT_RECORD);
+    put_u8(frame, record.flags);
+    put_string(frame, record.name);
+    put_u32(frame, record.crc);
+    put_string(frame, record.failures);
+    put_string(frame, record.set);
+  }
   end_frame(frame);
   bool sent = send_frame(frame);
   free(frame->at);
@@ -281,7 +299,7 @@ static bool send_call(struct bytes *frame, const struct call *call, char *real_f
 bool send_hello(const struct call *call) {
   struct bytes frame = {0};
   begin_frame(&frame, HELLO);
-  return send_call(&frame, call, real_folder_entry(), utc_offset_entry());
+  return send_call(&frame, call);
 }
 
 bool send_build(const struct call *call) {
@@ -289,7 +307,7 @@ bool send_build(const struct call *call) {
   begin_frame(&frame, BUILD);
   bool has_screen = isatty(STDOUT_FILENO) && isatty(STDERR_FILENO);
   put_u8(&frame, has_screen ? HAS_SCREEN : 0);
-  return send_call(&frame, call, NULL, NULL); /* Older agents would not recognize the environment with these entries. */
+  return send_call(&frame, call);
 }
 
 bool send_frame(const struct bytes *frame) {

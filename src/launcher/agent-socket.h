@@ -50,8 +50,14 @@ char **build_variables(void);
 /* Makes the frame of a hello that has only those variables. */
 bool put_brief_hello(struct bytes *frame, const struct call *call);
 
-/* Sets the entry by which the hello names the call's record. */
-void name_record_in_hello(char *entry);
+/* What a hello says about the call's record. Spec: src/protocols/launcher-facts.ts. */
+struct named_record {
+  const char *name, *failures, *set;
+  uint32_t crc;
+  uint8_t flags;
+};
+
+void name_record_in_hello(struct named_record named);
 
 /* Receives the next frame other than a keepalive. Returns false if the connection is lost or times out. */
 bool await_frame(uint8_t *type, struct fields *fields, int timeout_ms);

@@ -21,7 +21,6 @@
 #include "shell-changes.h"
 #include "signals.h"
 #include "spawner.h"
-#include "text.h"
 #include "traced.h"
 
 int main(int argc, char **argv) {
@@ -40,20 +39,22 @@ int main(int argc, char **argv) {
   bool has_tracer = is_traced();
   if (!has_tracer) serve_early_call(&call);
   /* Only the node can tell an observed command all that a call within it has read. */
-  if (command_tracer() != 0) name_record_in_hello(text(COMMAND_ENTRY "%ld", command_tracer()));
-  else if (!has_tracer) repeat_call(&call);
+  if (command_tracer() == 0 && !has_tracer) repeat_call(&call);
   bool connected = connect_to_agent();
   /* hgbuild.js starts a node and runs us again. A tracer would wait for that node to exit. */
-  if (!connected && call.by_hgbuild && getenv("HG_NODE_STARTED") == NULL && !is_traced()) exec_node(argv + 1);
+  bool may_start_node = call.by_hgbuild && getenv("HG_NODE_STARTED") == NULL && !has_tracer;
+  if (!connected && may_start_node) exec_node(argv + 1);
   install_signal_handlers(clean_up);
   if (!connected) compile_locally(NO_NODE);
-  serve_agent(&call);
+  bool is_refused = serve_agent(&call) == REFUSED;
   disconnect_agent();
   discard_received();
   remove_recursion_guard();
   restore_signals();
-  repeat_call_again(&call);
+  /* A node that still runs may be of another version. hgbuild.js replaces it, or says why the call stays local. */
+  if (is_refused && may_start_node && all_utf8(argv) && all_utf8(environ) && ask_agent("status", "") != NULL) exec_node(argv + 1);
+  if (!is_refused) repeat_call_again(&call);
   install_signal_handlers(clean_up);
-  if (connect_to_agent()) serve_agent(&call);
+  if (!is_refused && connect_to_agent()) serve_agent(&call);
   compile_locally(NODE_LOST);
 }

@@ -125,11 +125,6 @@ class IdleTimer {
 }
 
 function hello({ tool, compiler, calledAs, args, announcesPlace, env }: CompileCall, clock: Clock): FromLauncher {
-  const facts = {
-    HG_REAL_CWD: process.platform === 'win32' ? undefined : process.cwd(),
-    HG_UTC_OFFSET: utcOffsetSeconds(clock.wallTime(), env['TZ']),
-    HG_LAUNCHER_PID: process.pid,
-  }
   return {
     type: 'hello',
     version: LAUNCHER_PROTOCOL_VERSION,
@@ -143,9 +138,12 @@ function hello({ tool, compiler, calledAs, args, announcesPlace, env }: CompileC
     compiler,
     ...(calledAs && { calledAs }),
     args,
-    env: [...Object.entries({ ...env, ...terminalWidth() }), ...Object.entries(facts)].flatMap(([name, value]) =>
-      value === undefined ? [] : [`${name}=${value}`],
+    env: Object.entries({ ...env, ...terminalWidth() }).flatMap(([name, value]) =>
+      value === undefined ? [] : `${name}=${value}`,
     ),
+    realCwd: process.platform === 'win32' ? undefined : process.cwd(),
+    utcOffsetSeconds: utcOffsetSeconds(clock.wallTime(), env['TZ']),
+    pid: process.pid,
   }
 }
 

@@ -4,7 +4,10 @@
 
 #include "call.h"
 
-/* Returns only if the agent tells this launcher to try its records again. */
-void serve_agent(const struct call *call);
+/* The agent has hung up without a word, or has told this launcher to try its records again. */
+enum session_end { REFUSED, SENT_BACK };
+
+/* On Windows it never returns. */
+enum session_end serve_agent(const struct call *call);
 
 #endif

@@ -2,7 +2,12 @@
 #ifndef HG_UTC_OFFSET_H
 #define HG_UTC_OFFSET_H
 
-/* The environment entry of a hello that says how many seconds local time is ahead of UTC. NULL if that is not known. */
+#include "wire.h"
+
+/* How many seconds local time is ahead of UTC, as cached commands store it. NULL if that is not known. */
 char *utc_offset_entry(void);
+
+/* Adds the same to the facts of a hello. */
+void put_utc_offset(struct bytes *hello);
 
 #endif

@@ -70,12 +70,12 @@ export function joined<const L extends readonly Layout<object>[]>(...layouts: L)
 
 type Flags<A extends string, B extends string> = Readonly<Record<A, boolean> & Partial<Record<B, boolean>>>
 
-/** One byte with a bit for each flag. An `added` flag is left out of the object unless it is set. */
+/** One byte with a bit for each flag. An `optional` flag is left out of the object unless it is set. */
 export function flags<A extends string, B extends string = never>(
   always: Readonly<Record<A, number>>,
-  added?: Readonly<Record<B, number>>,
+  optional?: Readonly<Record<B, number>>,
 ): Layout<Flags<A, B>> {
-  const all = Object.entries<number>({ ...always, ...added })
+  const all = Object.entries<number>({ ...always, ...optional })
   return single<Flags<A, B>>(
     (fields) => {
       const byte = fields.u8()
@@ -102,6 +102,33 @@ export function converted<Sent, T>(
   { read, write }: { readonly read: (sent: Sent) => T; readonly write: (value: NoInfer<T>) => NoInfer<Sent> },
 ): Layout<T> {
   return { read: (fields) => read(layout.read(fields)), write: (value, parts) => layout.write(write(value), parts) }
+}
+
+/** Optional fields that fill the rest of a frame, each behind its code. One that reads as undefined is left out. */
+export function tagged<F extends Readonly<Record<string, Layout<unknown>>>>(
+  codes: Readonly<Record<keyof F, number>>,
+  layouts: F,
+): Layout<{ readonly [K in keyof F]?: ValueOf<F[K]> }> {
+  const all = Object.entries(layouts).map(([name, layout]) => ({ name, layout, code: codes[name] as number }))
+  const byCode = new Map(all.map((field) => [field.code, field]))
+  return {
+    read(fields) {
+      const values: Record<string, unknown> = {}
+      while (fields.hasMore) {
+        const { name, layout } = fields.oneOf(byCode)
+        const value = layout.read(fields)
+        if (value !== undefined) values[name] = value
+      }
+      return values as { [K in keyof F]?: ValueOf<F[K]> }
+    },
+    write(values, parts) {
+      for (const { name, layout, code } of all) {
+        if (values[name] === undefined) continue
+        parts.push(u8(code))
+        layout.write(values[name], parts)
+      }
+    },
+  }
 }
 
 /** A string at the end of a frame, which may be missing. */

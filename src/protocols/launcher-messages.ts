@@ -1,3 +1,4 @@
+import { FACTS } from './launcher-facts.ts'
 import {
   BYTES,
   converted,
@@ -19,14 +20,13 @@ import { LauncherProtocolError } from './launcher-frames.ts'
  * docs/protocols/launcher.md. A connection begins with `hello` or `build`, or with `query` if it comes from `hg`. The
  * agent may send several commands without waiting. Strings are UTF-8; a launcher whose arguments are not compiles locally.
  */
-export const LAUNCHER_PROTOCOL_VERSION = 3
+export const LAUNCHER_PROTOCOL_VERSION = 4
 
 export const STDERR_IS_TERMINAL = 1
 export const ANNOUNCES_PLACE = 2
 export const JOBSERVER_IS_CLOSED = 4
 export const STREAMS_ARE_SEPARATE = 8
 export const STDOUT_IS_TERMINAL = 16
-/** Launchers up to 0.3.0 may also set the next bit, which is ignored. */
 export const HAS_SCREEN = 1
 /** The run ID in a `failed` message that is not about a `run`. */
 export const NO_RUN = 0xffffffff
@@ -57,8 +57,7 @@ const VERSION = converted(U32, {
   write: (version) => version,
 })
 
-const HELLO = joined(
-  struct({ version: VERSION }),
+const CALL = joined(
   flags(
     {
       /** stderr is a terminal, so a compiler would colour its diagnostics. */
@@ -86,17 +85,15 @@ const HELLO = joined(
     compiler: STRING,
     /** Arguments after argv[0]. */
     args: LIST,
-    /**
-     * `NAME=value` pairs, with `HG_TERMINAL_COLUMNS` for the width of the terminal on stderr. The launcher's
-     * own facts follow, each of them optional, since older agents would reject further fields: `HG_REAL_CWD`,
-     * `HG_UTC_OFFSET` (in seconds), and `HG_LAUNCHER_PID`, by which the agent notices that the launcher is suspended.
-     */
+    /** `NAME=value` pairs, with `HG_TERMINAL_COLUMNS` for the width of the terminal on stderr. */
     env: LIST,
   }),
-  // The relative path that `compiler` must be run by, because it may show in the outputs. Agents before 0.6 reject a hello
-  // with this field, and the launcher then runs the compiler itself.
-  lastString('calledAs'),
 )
+
+const HELLO = joined(struct({ version: VERSION }), CALL, FACTS)
+
+/** A hello as `hit-reports` holds it, with its type. That is a stored format, which any version may have written. */
+export const STORED_HELLO = joined(struct({ type: enumeration({ hello: 0x01 }), version: U32 }), CALL)
 
 /** A child's exit code, or else the signal that ended it. */
 const EXIT_STATUS = converted(struct({ endedBy: enumeration({ exit: 0, signal: 1 }), value: U32 }), {

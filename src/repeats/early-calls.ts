@@ -6,7 +6,8 @@ import { DESTINATION_VARIABLES } from '../base/launcher/build-variables.ts'
 import { EARLY_CALL_REPORT } from '../base/launcher/record-constants.ts'
 import { callOf } from '../execution/calls/call.ts'
 import type { RepeatedBatch } from '../execution/privacy/privacy.ts'
-import { decodeFromLauncher } from '../protocols/launcher-codec.ts'
+import { FieldReader } from '../protocols/launcher-fields.ts'
+import { STORED_HELLO } from '../protocols/launcher-messages.ts'
 import { RecordingLauncher } from './recording-launcher.ts'
 
 /**
@@ -18,8 +19,9 @@ export function readEarlyCall(components: AgentComponents, line: string, batch: 
   if (!line.startsWith(EARLY_CALL_REPORT)) return false
   const [, start, duration, code, hex = '', ...rest] = line.split('\t')
   const [wallTime = -1, localMs = -1, exitCode = -1] = [start, duration, code].map(Number)
-  const given = ifThere(() => decodeFromLauncher(Buffer.from(hex, 'hex')))
-  if (given?.type !== 'hello' || ![wallTime, localMs, exitCode].every(count)) return true
+  const fields = new FieldReader(Buffer.from(hex, 'hex'))
+  const given = ifThere(() => STORED_HELLO.read(fields))
+  if (given === undefined || fields.notUtf8 || ![wallTime, localMs, exitCode].every(count)) return true
   // Nobody has seen what it has read, so it has to count as private.
   const hello = { ...given, env: [...given.env, `${DESTINATION_VARIABLES.remote}=off`] }
   const launcher = new RecordingLauncher(hello)

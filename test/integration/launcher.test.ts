@@ -18,7 +18,6 @@ import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { after, before } from 'node:test'
 import { crc32 } from 'node:zlib'
-import { withFacts } from '../../src/agent/hello-facts.ts'
 import { fileView } from '../../src/base/files/file-view.ts'
 import { seenFile, seenFolder, seenNothing } from '../../src/base/files/path-states.ts'
 import { systemSyncFiles } from '../../src/base/files/system-sync-files.ts'
@@ -82,14 +81,14 @@ const shell = (run: number, script: string, streams: 'send' | 'inherit' | 'disca
 scenario('sends the compiler, working directory and arguments', async (bench) => {
   let told: unknown
   await bench.agent(async (agent) => {
-    const { env, ...hello } = await agent.heard('hello')
-    told = { ...hello, marked: env.includes('MARK=a=b') }
+    const { env, pid, utcOffsetSeconds: _, ...hello } = await agent.heard('hello')
+    told = { ...hello, hasPid: pid !== undefined, marked: env.includes('MARK=a=b') }
     agent.send({ type: 'exit', code: 0 })
   })
   await bench.call(['sh', '-c', 'umask 027; exec gcc -c "" "white space.c"'], { MARK: 'a=b' })
   assert.deepEqual(told, {
     type: 'hello',
-    version: 3,
+    version: 4,
     stderrIsTerminal: false,
     announcesPlace: false,
     ...(bench.kind === 'native' && { streamsAreSeparate: true }),
@@ -99,6 +98,8 @@ scenario('sends the compiler, working directory and arguments', async (bench) =>
     tool: bench.kind === 'native' ? 'gcc' : join(bench.masks, 'gcc'),
     compiler: join(bench.real, 'gcc'),
     args: ['-c', '', 'white space.c'],
+    realCwd: bench.work,
+    hasPid: true,
     marked: true,
   })
 })
@@ -121,7 +122,7 @@ scenario(
 scenario('sends the real working directory, and the time zone as the C library has it', async (bench) => {
   const told: LauncherHello[] = []
   await bench.agent(async (agent) => {
-    told.push(withFacts(await agent.heard('hello')).hello)
+    told.push(await agent.heard('hello'))
     agent.send({ type: 'exit', code: 0 })
   })
   const offsets = { UTC0: 0, WEST11: -11 * 3_600, 'EAST-14': 14 * 3_600, 'Asia/Kolkata': 19_800, 'No/Such': 0 }

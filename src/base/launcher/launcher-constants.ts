@@ -50,7 +50,7 @@ export const TERMINALS_VARIABLE = 'HG_CAPTURED_TERMINALS'
 export const OWN_TRACER_NAME = 'hg-observer'
 /** Has a build use the mesh and the cache although another program traces it. */
 export const IGNORE_TRACER_VARIABLE = 'HG_IGNORE_TRACER'
-/** Ends the file view of a traced launcher. Older nodes then compare its files with theirs, as for a container. */
+/** Ends the file view of a traced launcher. */
 export const TRACED_VIEW = ' traced'
 /** Makes the launcher act for this program within a link. */
 export const COMPILER_VARIABLE = 'HG_LINK_COMPILER'
@@ -69,5 +69,3 @@ export const TABLE_MAX_BYTES = 48 * 1024
 export const CACHE_COMMANDS_VARIABLE = 'HG_CACHE_COMMANDS'
 /** The name in /proc of the process that observes such a command. */
 export const COMMAND_TRACER_NAME = 'hg-command'
-/** In the hello of a call within such a command, it precedes that process's ID. */
-export const COMMAND_ENTRY = 'HG_COMMAND_TRACER='

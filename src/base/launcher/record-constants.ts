@@ -9,13 +9,6 @@ export const RECORD_MAX_BYTES = 16 * 1024 * 1024
 /** Except on x86-64, the node hashes several times as fast as a launcher. So it gets the calls with more new input than this. */
 export const RECORD_HASHED_MAX_BYTES = 64 * 1024 * 1024
 
-/**
- * In a hello, it precedes the name of the call's record. Then follows either a space and the checksum of a version that is to
- * be checked, or a colon and one of `RECORD_FAILURES` for each version that did not hold. The latter may end with the name of
- * the option set's record, behind a plus sign if that held, and behind a minus sign otherwise. A star marks a second attempt.
- */
-export const RECORD_ENTRY = 'HG_CALL_RECORD='
-
 /** A part is named by this much of a digest of its call's arguments. */
 export const PART_NAME_BYTES = 16
 export const PART_STATES = { unchecked: 0, pending: 1, ready: 2 } as const

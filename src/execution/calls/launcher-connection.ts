@@ -1,33 +1,13 @@
 import type { Content } from '../../base/data/content.ts'
-import type { Sha256Hex } from '../../base/data/digest.ts'
 import type { PathState } from '../../base/files/path-states.ts'
-import type { RecordFailure } from '../../base/launcher/record-constants.ts'
 import type { CheckableFile } from '../../cache/store/blob-store.ts'
 import type { StatBatch } from '../../inputs/batch-checks.ts'
 import type { FromLauncher, StreamUse } from '../../protocols/launcher-messages.ts'
 import type { Suspension } from './suspension.ts'
 
-export type LauncherHello = Extract<FromLauncher, { type: 'hello' }> & {
-  /** `cwd` without symlinks. Undefined for launchers up to 0.6.0, and on Windows. */
-  readonly realCwd?: string | undefined
-  /** How far the launcher's local time is ahead of UTC. Undefined if it does not know, and for launchers up to 0.6.0. */
-  readonly utcOffsetSeconds?: number | undefined
+export type LauncherHello = Omit<Extract<FromLauncher, { type: 'hello' }>, 'pid'> & {
   /** Set if another program, such as strace or proot, traces the launcher. */
   readonly isTraced?: boolean | undefined
-  /** The ID of the process that observes the command to which the call belongs, with `--cache-commands`. */
-  readonly commandTracer?: string | undefined
-  /** Set if the launcher can repeat hits. */
-  readonly record?: NamedRecord | undefined
-}
-
-interface NamedRecord {
-  readonly name: Sha256Hex
-  /** Set if the launcher only wants to know whether this version is right. */
-  readonly crc: number | undefined
-  /** Why the launcher did not use each version, the latest first. */
-  readonly failures: readonly RecordFailure[]
-  /** The record of the calls that seem to have the same options, and whether a version of it held. */
-  readonly set?: { readonly name: Sha256Hex; readonly holds: boolean; readonly isRetry: boolean }
 }
 
 export interface ChildRequest {
@@ -74,7 +54,7 @@ export interface LauncherConnection {
   readonly arrivals?: { readonly waiting: number; batch(): Promise<void> } | undefined
   /** Aborted just before `closed`, unless the launcher ended on command. */
   readonly abandoned?: AbortSignal | undefined
-  /** Undefined for launchers up to 0.3.0, and on Windows. */
+  /** Undefined on Windows. */
   readonly pid?: number | undefined
   /** Undefined if the launcher cannot be watched. */
   readonly suspension?: Suspension | undefined

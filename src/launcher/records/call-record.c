@@ -31,7 +31,7 @@ struct record {
   uint32_t crc;
   struct fields states, variables, paths, commands;
   const char *summary;
-  /* Why the versions so far were not used, as the hello lists it. */
+  /* Why the versions so far were not used, a byte for each. */
   const char *failures;
   struct last_run last;
 };
@@ -76,7 +76,7 @@ static enum record_failure compare(const struct record *record) {
 }
 
 static void note_failure(struct record *record, enum record_failure failure) {
-  record->failures = text("%s:%d", record->failures, (int)failure);
+  record->failures = text("%s%c", record->failures, (int)failure);
 }
 
 /* The names of a summary's outputs. NULL if one has to be unescaped. */
@@ -129,7 +129,7 @@ static bool read_latest_version(struct record *record) {
 static bool is_confirmed(const struct call *call, const struct record *record, const struct hit *hit) {
   uint8_t type;
   struct fields fields;
-  name_record_in_hello(text(RECORD_ENTRY "%s %u", hit->name, (unsigned)hit->id));
+  name_record_in_hello((struct named_record){text("%s", hit->name), "", "", hit->id, RECORD_IS_CHECK});
   bool is_sent = connect_to_agent() && send_hello(call);
   bool differs = is_sent && await_frame(&type, &fields, LAUNCHER_SILENCE_MS) && type == ANSWER;
   const char *difference = differs ? take_string(&fields) : NULL;
@@ -169,12 +169,12 @@ static void try_hit(const struct call *call, struct record *record, const struct
   note_failure(record, FAILURE_OUTPUTS);
 }
 
-/* Tries the parts for a call in the pack of its option set. Returns what the hello is to say about that set. */
-static const char *try_option_set(const struct call *call, struct record *own, double began_ms) {
+/* Tries the parts for a call in the pack of its option set. Notes that set in `named`. */
+static void try_option_set(const struct call *call, struct record *own, struct named_record *named, double began_ms) {
   struct record set = {.failures = ""};
   struct call masked = *call;
   masked.args = masked_arguments(call->args);
-  if (masked.args == NULL || !name_record(&masked, "set", &set)) return "";
+  if (masked.args == NULL || !name_record(&masked, "set", &set)) return;
   bool holds = find_version(&set);
   if (holds) set.failures = "";
   bool is_known = holds || read_latest_version(&set);
@@ -188,22 +188,25 @@ static const char *try_option_set(const struct call *call, struct record *own, d
     else if (holds) note_failure(&set, failure);
   }
   own->failures = set.failures;
-  return text("%c%s", is_retry ? '*' : holds ? '+' : '-', set.name);
+  named->set = text("%s", set.name);
+  named->flags = is_retry ? RECORD_IS_RETRY : holds ? RECORD_SET_HOLDS : 0;
 }
 
 struct last_run repeat_call(const struct call *call) {
   struct record record = {.failures = ""};
-  const char *set = "";
+  struct named_record named = {.set = ""};
   double began_ms = wall_time_ms();
   if (call->is_followed || !find_agent(open_node_state) || !name_record(call, "", &record)) return record.last;
   record.last.has_state = node_sees_our_files();
   if (!record.last.has_state) note_failure(&record, FAILURE_CONTAINER);
-  if (record.last.has_state) set = try_option_set(call, &record, began_ms);
+  if (record.last.has_state) try_option_set(call, &record, &named, began_ms);
   if (record.last.has_state && find_version(&record)) {
     struct hit hit = {record.name, record.crc, record.summary, .commands = record.commands};
     try_hit(call, &record, &hit, began_ms);
   }
-  name_record_in_hello(text(RECORD_ENTRY "%s%s%s", record.name, record.failures, set));
+  named.name = text("%s", record.name);
+  named.failures = record.failures;
+  name_record_in_hello(named);
   return record.last;
 }
 

@@ -102,8 +102,8 @@ bool send_hello(const struct call *call) {
   put_string(&frame, call->tool);
   put_string(&frame, call->compiler);
   put_list(&frame, call->args);
-  char *added[] = {utc_offset_entry(), NULL};
-  put_list_and(&frame, variables, added);
+  put_list(&frame, variables);
+  put_utc_offset(&frame);
   end_frame(&frame);
   return is_valid && send_frame(&frame);
 }

@@ -8,7 +8,7 @@
 #include "children.h"
 #include "interrupts.h"
 
-void serve_agent(const struct call *call) {
+enum session_end serve_agent(const struct call *call) {
   if (!send_hello(call)) handle_agent_loss();
   set_recursion_guard();
   ULONGLONG received_at = GetTickCount64();

@@ -34,10 +34,8 @@ export async function startRelay({ folder, stateDirectory, call, onStep }: Relay
       let queue = Promise.resolve()
       const relay = async (frame: Buffer) => {
         const message = decode(frame)
-        if (message.type === 'hello' && message.args.some((arg) => call.test(arg)))
-          launcherPid = Number(/HG_LAUNCHER_PID=(\d+)/.exec(frame.toString())?.[1] ?? 0)
-        if (message.type === 'hello')
-          tracerPid = Number(/HG_COMMAND_TRACER=(\d+)/.exec(frame.toString())?.[1]) || undefined
+        if (message.type === 'hello' && message.args.some((arg) => call.test(arg))) launcherPid = message.pid ?? 0
+        if (message.type === 'hello') tracerPid = message.commandTracer
         const head = Buffer.alloc(FRAME_HEAD_BYTES)
         head.writeUInt32LE(frame.length)
         const unsent = [head, frame]

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import test from 'node:test'
+import { withOwnView } from '../../../src/agent/socket-launcher.ts'
+import { sha256 } from '../../../src/base/data/digest.ts'
 import { LAUNCHER_FRAME_MAX_BYTES } from '../../../src/base/limits/limits.ts'
 import {
   AgentFrames,
@@ -16,7 +18,7 @@ import { seededBytes } from '../launcher/seeded-bytes.ts'
 
 const HELLO: Extract<FromLauncher, { type: 'hello' }> = {
   type: 'hello',
-  version: 3,
+  version: 4,
   stderrIsTerminal: true,
   announcesPlace: false,
   umask: 0o027,
@@ -31,6 +33,17 @@ const HELLO: Extract<FromLauncher, { type: 'hello' }> = {
 const FROM_LAUNCHER: readonly FromLauncher[] = [
   HELLO,
   { ...HELLO, stderrIsTerminal: false, announcesPlace: true, args: [], env: [] },
+  { ...HELLO, calledAs: './gcc', realCwd: '/real', utcOffsetSeconds: -3_600, pid: 7, commandTracer: 6 },
+  { ...HELLO, record: { name: sha256('call'), crc: 0, failures: [] } },
+  {
+    ...HELLO,
+    record: {
+      name: sha256('call'),
+      crc: undefined,
+      failures: ['files', 'container'],
+      set: { name: sha256('set'), holds: true, isRetry: false },
+    },
+  },
   { type: 'build', hasScreen: true, hello: HELLO },
   { type: 'query', name: 'peers', json: '{"a":1}' },
   { type: 'exited', run: 7, exitCode: 255, signal: undefined, userMicros: 2 ** 40, systemMicros: 5, maxRssKib: 9 },
@@ -102,7 +115,7 @@ test('strings that are not UTF-8 are distinguished from malformed frames', () =>
 })
 
 test('a launcher of another version has its own error code', () => {
-  const frame = encodeFromLauncher({ ...HELLO, version: 1 }).subarray(FRAME_HEAD_BYTES)
+  const frame = encodeFromLauncher({ ...HELLO, version: 3 }).subarray(FRAME_HEAD_BYTES)
   assert.throws(() => decodeFromLauncher(frame), coded('LAUNCHER_VERSION'))
 })
 
@@ -128,6 +141,16 @@ test('messages before a malformed frame are still delivered', () => {
   const frames = new LauncherFrames().push(chunk)
   assert.deepEqual(frames.next().value, HELLO)
   assert.throws(() => frames.next(), coded('LAUNCHER_MALFORMED'))
+})
+
+test('a real directory or a time zone that makes no sense is unknown', () => {
+  const frame = encodeFromLauncher({ ...HELLO, realCwd: '/a/../b', utcOffsetSeconds: 26 * 3_600 })
+  assert.deepEqual(decodeFromLauncher(frame.subarray(FRAME_HEAD_BYTES)), HELLO)
+})
+
+test('/proc/self/cwd stands for the real directory, or else for files that the node may not see', () => {
+  assert.equal(withOwnView({ ...HELLO, cwd: '/proc/self/cwd', realCwd: '/real' }).cwd, '/real')
+  assert.notEqual(withOwnView({ ...HELLO, cwd: '/proc/self/cwd' }).fileView, HELLO.fileView)
 })
 
 test('neither end can be taken for the other', () => {
