@@ -15,7 +15,7 @@ const OUTPUT = tuple(
     path: isPath,
     digest: converted(BINARY_DIGEST, { read: asBlobDigest, write: (digest) => digest }),
     bytes: countUpTo(OUTPUT_MAX_BYTES),
-    /** Its mode before the umask: 0o777 or 0o666. Earlier versions drop it, so no signature covers it. */
+    /** Its mode before the umask: 0o777 or 0o666. Stored signatures do not cover it. */
     isExecutable: ifValid(flag),
   },
   'ignored',
@@ -31,7 +31,7 @@ const ORIGIN = map({
   epoch: count,
   /** Whether it is to replace all earlier results of its key. */
   replaces: flag,
-  /** Earlier versions drop the origin and verify the rest, so it has a signature of its own. */
+  /** The result's signature does not cover the origin, so that has its own. */
   signature: ifValid(isSignature),
 })
 
@@ -46,14 +46,14 @@ export const ACTION_RESULT = checked(
     stderr: bytesUpTo(ACTION_PRINTED_MAX_BYTES),
     /** The node that stored and signed the result: the client, or a worker that is a replica. */
     producer: isNodeId,
-    /** Undefined if an earlier version stored the result or passed it on. Like those, we ignore a malformed one. */
+    /** Undefined if an earlier version stored the result or passed it on. A malformed one is ignored. */
     origin: ifValid(ORIGIN),
     /** How long the compile took on the producer, which is what a hit saves. */
     costMs: rounded,
     /** Milliseconds since 1970. */
     createdAt: rounded,
     /** The producer's signature, required for results from other nodes. */
-    signature: optional(isSignature, 'omitted'),
+    signature: optional(isSignature),
   }),
   'stderr',
   ({ stdout, stderr }) => stdout.length + stderr.length <= ACTION_PRINTED_MAX_BYTES,

@@ -61,9 +61,9 @@ export interface ArchiveTask {
   readonly task: 'import' | 'export-all' | 'export-used'
   /** Absolute. */
   readonly file: string
-  /** The command's working directory and umask. Versions up to 0.4.0 send neither. */
-  readonly cwd?: string | undefined
-  readonly umask?: number | undefined
+  /** The command's working directory and umask. */
+  readonly cwd: string
+  readonly umask: number
 }
 
 type KeyedResult = readonly [ActionKey, ActionResult]
@@ -82,7 +82,7 @@ export function runArchiveTask(
 /** Writes the results that may leave this machine to `file`: all, or those used since this job's import. */
 async function exportArchive(
   { cache, rules, meshKey, markedKeys, packs }: ArchiveComponents,
-  { task, file, cwd = file, umask = process.umask() }: ArchiveTask,
+  { task, file, cwd, umask }: ArchiveTask,
   signal: AbortSignal,
 ): Promise<ArchiveCounts> {
   await Promise.all([cache.whenLoaded(), packs?.flush()])

@@ -15,7 +15,7 @@ export function matchesOutputs(result: ActionResult, outputs: readonly string[])
   return paths.every((path) => outputs.some((wanted) => isNamed(path, wanted)))
 }
 
-/** Earlier versions stored whatever a faulty worker returned, and still pass it on. */
+/** Earlier versions stored whatever a faulty worker returned. */
 export function isDamagedEntry({ result, contents }: CacheEntry<Content>, [main = '']: readonly string[]): boolean {
   const mainAt = result.outputs.findIndex(({ path }) => isNamed(path, main))
   const isDamagedOutput = ({ path }: ActionOutput, at: number) => {

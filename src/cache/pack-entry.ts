@@ -14,8 +14,7 @@ import {
 } from './portable-entry.ts'
 import type { ResultRules } from './result-rules.ts'
 
-// A pack (src/repeats/packs) travels like a result with one output, whose key is the pack's name. Versions before 0.9.0 import
-// it from an archive as a result that no compile asks for.
+// A pack (src/repeats/packs) travels like a result with one output, whose key is the pack's name.
 
 /** No compile can write to this path. */
 const OUTPUT_NAME = '/dev/null/pack'

@@ -4,8 +4,7 @@ import type { CompileResult } from './compile-result.ts'
 
 /*
  * A result without diagnostics is valid for every format, and one with only plain diagnostics has them in `stderr`.
- * Other formats are stored as outputs under names that no compile writes, so older versions, which know only plain
- * diagnostics, reject such a result.
+ * Other formats are stored as outputs under names that no compile writes.
  */
 
 /** A result's diagnostics in the given format, or undefined if they were not stored in that format. */

@@ -6,7 +6,7 @@ import { dayAndTime, timeOfDay } from './terminal/wording.ts'
 
 /** The machines that have left the mesh and are not back. */
 export async function askLost(ask: AskAgent): Promise<readonly LostPeer[]> {
-  return (await ask('lost-peers', isLostList).catch(() => undefined)) ?? [] // Older nodes lack this query.
+  return (await ask('lost-peers', isLostList).catch(() => undefined)) ?? []
 }
 
 /** What `hg peers` and `hg doctor` say about a missing machine. `now` is in milliseconds since 1970. */

@@ -56,9 +56,9 @@ export function describePlace(
   return cache === 'local' ? 'cache' : `cache of ${cache}`
 }
 
-/** `76 on pc, 40 on pi, 20 cached, 6 on mac`. Nodes before version 0.5.0 do not name their peers. */
+/** `76 on pc, 40 on pi, 20 cached, 6 on mac`. */
 export function countsByPlace(
-  { remote, cached, here, byPeer = {} }: Pick<BuildStatus, 'remote' | 'cached' | 'here' | 'byPeer'>,
+  { remote, cached, here, byPeer }: Pick<BuildStatus, 'remote' | 'cached' | 'here' | 'byPeer'>,
   node: string,
   peersMax: number,
 ): string {

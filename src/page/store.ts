@@ -20,7 +20,7 @@ export const NOTHING_YET: MeshView = { now: 0, nodes: [], lost: [], activity: ne
 const JOBS_MAX = 60_000
 
 /** Applies an event: new jobs are appended, all else is replaced. Jobs of departed nodes stay for an hour. */
-export function withNews(mesh: MeshView, { now, nodes, lost = [], activity }: LiveNews): MeshView {
+export function withNews(mesh: MeshView, { now, nodes, lost, activity }: LiveNews): MeshView {
   const known = new Map(mesh.activity)
   const heard = new Set(activity.map(({ id }) => id))
   for (const news of activity) known.set(news.id, merged(known.get(news.id), news))

@@ -17,9 +17,12 @@ const frames = frameCodec(AnnouncementError, CODES, ANNOUNCEMENT_MAX_BYTES)
 
 /** Encodes an announcement: every field, or only those that differ from `before`, the previous one on the session. */
 export function encodeAnnouncement(announcement: Announcement, before?: Announcement): Uint8Array {
-  const previous = before && ANNOUNCEMENT.write(before)
-  const isNew = ([name, value]: readonly [string, unknown]) => previous === undefined || !isSame(value, previous[name])
-  return encode(Object.fromEntries(Object.entries(ANNOUNCEMENT.write(announcement)).filter(isNew)))
+  const now = ANNOUNCEMENT.write(announcement)
+  if (before === undefined) return encode(now)
+  const previous = ANNOUNCEMENT.write(before)
+  // A field that is gone is sent as undefined.
+  const changed = Object.keys({ ...previous, ...now }).filter((name) => !isSame(now[name], previous[name]))
+  return encode(Object.fromEntries(changed.map((name) => [name, now[name]])))
 }
 
 /** Decodes an announcement, taking omitted fields from `before`. Throws only `AnnouncementError`, whatever the input. */

@@ -37,9 +37,9 @@ const TOOLCHAIN_FIELDS = {
   version: clamped(isVersion, (version) => printableWithin(version, VERSION_TEXT_MAX_LENGTH)),
   target: isMachineWord,
   /** Whether the node compiles gcc's LTO partitions or clang's ThinLTO backends with it. */
-  compilesPartitions: optional(flag, 'omitted'),
+  compilesPartitions: optional(flag),
   /** For a clang that is installed on the node, the major version of LLVM for which it is a compatible compiler, if known. */
-  llvmMajor: optional(count, 'omitted'),
+  llvmMajor: optional(count),
 }
 const TOOLCHAIN = map(TOOLCHAIN_FIELDS)
 export type AnnouncedToolchain = Decoded<typeof TOOLCHAIN>
@@ -107,9 +107,9 @@ export const ANNOUNCEMENT = map({
   /** Whether it also links whole programs for its compilers' targets. */
   makesPrograms: flag,
   /** Whether it runs compiles with unlisted options under the observer. */
-  observes: optional(flag, 'omitted'),
+  observes: optional(flag),
   /** The unlisted options for which its owner has vouched. */
-  safeOptions: optional(isSafeOptions, 'omitted'),
+  safeOptions: optional(isSafeOptions),
   /** Whether compiles for peers currently fail on it, in which case it has no slots. */
   failing: flag,
   /** An `Unavailable`. It then has no slots. */

@@ -1,9 +1,8 @@
-import { SHA256_BYTES } from '../base/data/digest.ts'
 import { bytesUpTo, countUpTo, flag, list, text } from '../base/data/shape.ts'
 import { ACTION_RESULT_MAX_BYTES, CACHE_ENTRY_MAX_BYTES, CACHE_REPLICAS } from '../base/limits/cache-limits.ts'
 import { BINARY_DIGEST } from './common-fields.ts'
 import { packedMaxBytes } from './compression.ts'
-import { type Decoded, map, renamed, union, type Variant } from './schema.ts'
+import { type Decoded, map, union } from './schema.ts'
 
 /** Spec: docs/protocols/cache.md. One request at a time per session; sessions are reused. */
 export const CACHE_PROTOCOL = '/hybridgrid/cache/1.0.0'
@@ -15,16 +14,6 @@ const result = bytesUpTo(ACTION_RESULT_MAX_BYTES)
 /** The size of the zstd frame that follows, with the outputs in the result's order. */
 const sentBytes = countUpTo(packedMaxBytes(CACHE_ENTRY_MAX_BYTES))
 
-const END = map({ key })
-const RELAY = map({ key: renamed('relay', key), result, to: list(text, CACHE_REPLICAS) })
-
-/** Versions before 0.6 end the session at an unknown request. They take this for the end of a claim that nobody has. */
-const RELAY_AS_END: Variant<Decoded<typeof RELAY>> = {
-  recognizes: (wire) => wire.get('ask') === 'end' && wire.get('relay') !== undefined,
-  read: (wire, name) => ({ ...END.read(wire, name), ...RELAY.read(wire, name) }),
-  write: (request) => ({ ...RELAY.write(request), ask: 'end', key: new Uint8Array(SHA256_BYTES) }),
-}
-
 /** The first frame of a request. */
 export const CACHE_REQUEST = union('ask', {
   /** `claim` tells that the client will compile the action on a miss. Other clients then wait for its result. */
@@ -32,18 +21,18 @@ export const CACHE_REQUEST = union('ask', {
   /** Offers a result. Its outputs follow only if the replica wants them. */
   store: map({ key, result }),
   /** Has the worker that sent the client this result's outputs offer it to replicas. `kept` means that all have it. */
-  relay: RELAY_AS_END,
+  relay: map({ key, result, to: list(text, CACHE_REPLICAS) }),
   /** Releases a claim: the client's compile produced nothing to store. */
-  end: END,
+  end: map({ key }),
 })
 export type CacheRequest = Decoded<typeof CACHE_REQUEST>
 
 const NO_FIELDS = map({})
 
 const FIND_REPLIES = {
-  /** A hit. The outputs follow. */
-  known: map({ result, sentBytes }),
-  unknown: map({ claimed: flag }),
+  /** The outputs follow. */
+  hit: map({ result, sentBytes }),
+  miss: map({ claimed: flag }),
   /** Another client is compiling the action. A second reply follows when it finishes. */
   running: NO_FIELDS,
 }

@@ -1,5 +1,5 @@
 import { isSha256 } from '../base/data/digest.ts'
-import { amount, bytesUpTo, cleanText, countUpTo, flag, list, type Shape, word } from '../base/data/shape.ts'
+import { added, amount, bytesUpTo, cleanText, countUpTo, flag, list, type Shape, word } from '../base/data/shape.ts'
 import {
   INPUT_MAX_BYTES,
   OUTPUT_MAX_BYTES,
@@ -14,20 +14,7 @@ import { isToolchainId } from '../toolchain/shipping/inventory.ts'
 import { isAbsolutePath, isArguments, isEnvironment, isPath } from './common-fields.ts'
 import { packedMaxBytes } from './compression.ts'
 import { PRODUCER } from './producer.ts'
-import {
-  array,
-  checked,
-  converted,
-  type Decoded,
-  ifValid,
-  map,
-  omissible,
-  optional,
-  renamed,
-  type Schema,
-  union,
-  withDefault,
-} from './schema.ts'
+import { array, checked, type Decoded, map, optional, type Schema, union } from './schema.ts'
 import { ENTRY_NUMBERS, TREE_ENTRY } from './tree-entries.ts'
 
 /** Spec: docs/protocols/compile.md. One request at a time per session; sessions are reused. */
@@ -77,7 +64,7 @@ const INPUT = union('kind', {
     /** The numbers of all entries in this tree, including the new ones. */
     used: ENTRY_NUMBERS,
     /** The content of the source (the first file) if it is small and new to the session: the worker probably lacks it. */
-    source: optional(bytesUpTo(SOURCE_IN_REQUEST_MAX_BYTES), 'omitted'),
+    source: optional(bytesUpTo(SOURCE_IN_REQUEST_MAX_BYTES)),
   }),
 })
 export type TextInput = Extract<Decoded<typeof INPUT>, { kind: 'text' }>
@@ -101,7 +88,7 @@ export type Sdk = Decoded<typeof SDK>
 
 /** The first frame of a request. */
 export const COMPILE_REQUEST = map({
-  /** The tool whose rules apply. Left out for the default, and by versions before 0.5. */
+  /** The tool whose rules apply. If it is given, it must be the toolchain's. */
   tool: optional(cleanText),
   toolchain: isToolchainId,
   /** The arguments for the worker's compiler. The worker checks them against its own allowlist. */
@@ -110,7 +97,7 @@ export const COMPILE_REQUEST = map({
   cwd: isFolder,
   /** `NAME=value` pairs, limited to the names that the worker allows. */
   env: isEnvironment,
-  /** The path from `cwd` to start a tree's compiler by. It is sent in place of `compiler`, so workers before 0.6 refuse. */
+  /** The path from `cwd` to start a tree's compiler by. It is sent in place of `compiler`. */
   calledAs: optional(isRelativeProgram),
   input: INPUT,
   /** The files to return, as `args` name them. */
@@ -119,19 +106,19 @@ export const COMPILE_REQUEST = map({
   earlyOutput: optional(isAbsolutePath),
   /** How a worker that is a replica for the action key should use its cache. Applies only to input trees. */
   cache: optional(isCacheMode),
-  /** The diagnostics format, unless it is plain. The first release ignores it. */
-  format: renamed('speech', optional(map({ args: isArguments, env: isEnvironment }), 'omitted')),
-  /** No build is waiting for it yet: it can be preempted, and is refused if no slot is free. Older workers ignore it. */
+  /** The diagnostics format, unless it is plain. */
+  format: optional(map({ args: isArguments, env: isEnvironment })),
+  /** No build is waiting for it yet: it can be preempted, and is refused if no slot is free. */
   ahead: optional(flag),
-  /** With `ahead`: it may wait a moment for an idle slot. Workers before 0.4.0 ignore it. */
+  /** With `ahead`: it may wait a moment for an idle slot. */
   queues: optional(flag),
   /** The client's project root (`cwd` or an ancestor), if the action key is independent of it. */
   root: optional(isAbsolutePath),
-  /** In preprocessed mode, an SDK named in `args` that must be identical on the worker. Older workers refuse such arguments. */
-  sdk: optional(SDK, 'omitted'),
-  /** Set if the input is one of gcc's LTO partitions: the digest of the client's lto1. Older workers refuse the arguments. */
+  /** In preprocessed mode, an SDK named in `args` that must be identical on the worker. */
+  sdk: optional(SDK),
+  /** Set if the input is one of gcc's LTO partitions: the digest of the client's lto1. */
   lto1: optional(isSha256),
-  /** What the client's driver decides for these options, which the worker's must too. Workers before 0.6 ignore it. */
+  /** What the client's driver decides for these options, which the worker's must too. */
   decision: optional(isSha256),
 })
 export type CompileRequest = Decoded<typeof COMPILE_REQUEST>
@@ -154,12 +141,6 @@ export const WORKER_REFUSALS = [
 
 export type WorkerRefusal = (typeof WORKER_REFUSALS)[number]
 
-/** `inexact` is sent as `too-large`, which older clients do not hold against the worker. */
-const REFUSAL = converted(map({ code: word(...WORKER_REFUSALS), inexact: ifValid(flag) }), {
-  read: ({ code, inexact }): { readonly code: WorkerRefusal } => ({ code: inexact ? 'inexact' : code }),
-  write: ({ code }) => (code === 'inexact' ? { code: 'too-large' as const, inexact: true } : { code }),
-})
-
 const OUTPUT = checked(
   compressed(
     map({
@@ -174,8 +155,8 @@ const OUTPUT = checked(
 )
 
 const DONE = map({
-  exitCode: omissible(countUpTo(255)),
-  signal: omissible(isSignal),
+  exitCode: added(countUpTo(255)),
+  signal: added(isSignal),
   stdout: bytesUpTo(PRINTED_MAX_BYTES),
   stderr: bytesUpTo(PRINTED_MAX_BYTES),
   outputs: checked(
@@ -186,21 +167,21 @@ const DONE = map({
   usage: map({ wallMs: amount, userMs: amount, systemMs: amount, maxRssBytes: amount }),
   /** How long the job waited for a slot. */
   queuedMs: amount,
-  /** Sandbox overhead, excluding the compiler's own time. Earlier versions do not send it. */
-  sandboxMs: optional(amount, 'omitted'),
-  /** Whether the result was a cache hit. Workers of earlier versions have no cache. */
-  cached: withDefault(flag, false),
+  /** Sandbox overhead, excluding the compiler's own time. */
+  sandboxMs: amount,
+  /** Whether the result was a cache hit. */
+  cached: flag,
   /** Who compiled a cached result, if the worker knows. */
-  producer: ifValid(PRODUCER),
+  producer: optional(PRODUCER),
   /** Whether the result is now in this worker's cache. */
-  kept: withDefault(flag, false),
+  kept: flag,
 })
 
 /** The first frame of a reply. */
 export const COMPILE_REPLY = union('status', {
   /** The outputs that are not inlined follow in order, zstd-compressed. */
   done: checked(DONE, 'exitCode', ({ exitCode, signal }) => (exitCode === undefined) !== (signal === undefined)),
-  refused: REFUSAL,
+  refused: map({ code: word(...WORKER_REFUSALS) }),
   /** Requests files by their numbers in the session's dictionary. The client sends them, and another reply follows. */
   lacking: map({ files: checked(ENTRY_NUMBERS, 'files', ({ length }) => length > 0) }),
   /** Precedes the request's `earlyOutput`, zstd-compressed. Another reply follows. */

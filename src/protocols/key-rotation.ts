@@ -4,7 +4,7 @@ import { isPort } from './common-fields.ts'
 /** Spec: docs/protocols/rotate.md. One request per session. Only nodes with a mesh key speak it. */
 export const ROTATE_PROTOCOL = '/hybridgrid/rotate/1.0.0'
 
-/** A request takes about 50 bytes. The rest is room for the fields of later versions. */
+/** A request takes about 50 bytes. */
 export const ROTATE_FRAME_MAX_BYTES = 1_024
 
 /** Time for a member to write one small file and answer, even while it compiles on every core. */

@@ -1,11 +1,11 @@
-import { count, list, textUpTo } from '../base/data/shape.ts'
+import { countUpTo, list, textUpTo } from '../base/data/shape.ts'
 import { HybridgridError } from '../base/errors.ts'
 import { EXCHANGE_ADDRESSES_MAX, EXCHANGE_MAX_BYTES, PEERS_WANTED } from '../base/limits/discovery-limits.ts'
 import { CONNECTIONS_MAX } from '../base/limits/limits.ts'
 import { type CodecFailure, frameCodec } from './cbor.ts'
 import { isPeerId, isPort } from './common-fields.ts'
 import type { PeerId } from './mesh.ts'
-import { array, converted, type Decoded, map } from './schema.ts'
+import { array, type Decoded, map } from './schema.ts'
 
 /** Asks a member for its peers. Spec: docs/protocols/peers.md */
 export const PEERS_PROTOCOL = '/hybridgrid/peers/1.0.0'
@@ -17,8 +17,8 @@ const ADDRESS_MAX_LENGTH = 80
 const PEERS_REQUEST = map({
   /** The port on which the client listens. */
   port: isPort,
-  /** The most peers that it wants. A later version may want more than it gets. */
-  count: converted(count, { read: (wanted) => Math.min(wanted, PEERS_WANTED), write: (wanted) => wanted }),
+  /** The most peers that it wants. */
+  count: countUpTo(PEERS_WANTED),
   /** The `shortId` of each peer that it has. */
   known: list(textUpTo(SHORT_ID_LENGTH), CONNECTIONS_MAX),
 })

@@ -6,10 +6,6 @@ export interface Schema<T> {
   read(wire: unknown, name: string): T
   /** Gives the data to encode. */
   write(value: T): unknown
-  /** The key in its map, if that differs from the property's name. */
-  readonly key?: string
-  /** Whether its map leaves it out if `write` gives undefined. */
-  readonly omitsUndefined?: boolean
 }
 
 /** A shape is the schema of a value that is sent as it is. */
@@ -42,28 +38,28 @@ export interface TupleSchema<T> extends Schema<T> {
   write(value: T): readonly unknown[]
 }
 
-/** A map with these fields. Unknown ones, such as those of later versions, are ignored. */
+/** A map with these fields. Unknown ones are ignored, and undefined ones are left out. */
 export function map<F extends Fields>(fields: F): MapSchema<Struct<F>> {
   const all = Object.entries(fields).map(([name, field]) => {
     const schema = schemaOf(field)
-    return { name, schema, key: schema.key ?? name, isOptional: 'isOptional' in schema }
+    return { name, schema, isOptional: 'isOptional' in schema }
   })
   return {
     read(wire, mapName, before?: Readonly<Record<string, unknown>>) {
       if (!(wire instanceof Map)) throw new BadField(mapName)
       const struct: Record<string, unknown> = {}
-      for (const { name, schema, key, isOptional } of all) {
-        const value = before === undefined || wire.has(key) ? schema.read(wire.get(key), key) : before[name]
+      for (const { name, schema, isOptional } of all) {
+        const value = before === undefined || wire.has(name) ? schema.read(wire.get(name), name) : before[name]
         if (value !== undefined || !isOptional) struct[name] = value
       }
       return struct as Struct<F>
     },
     write(struct: Readonly<Record<string, unknown>>) {
       const wire: Record<string, unknown> = {}
-      for (const { name, schema, key } of all) {
+      for (const { name, schema } of all) {
         if (!(name in struct)) continue
         const value = schema.write(struct[name])
-        if (value !== undefined || !schema.omitsUndefined) wire[key] = value
+        if (value !== undefined) wire[name] = value
       }
       return wire
     },
@@ -99,16 +95,10 @@ export function array<T>(item: Field<T>, maxItems: number): Schema<readonly T[]>
   }
 }
 
-/** A map's schema for one value of a union. */
-export interface Variant<T> extends Schema<T> {
-  /** Whether a map is of this variant, if its tag does not tell. The variant then writes the tag itself. */
-  readonly recognizes?: (wire: ReadonlyMap<unknown, unknown>) => boolean
-}
-
 type Union<Tag extends string, V> = { [K in keyof V]: Flat<{ readonly [T in Tag]: K } & Decoded<V[K]>> }[keyof V]
 
 /** One of several maps, which the field `tag` tells apart. */
-export function union<Tag extends string, V extends Readonly<Record<string, Variant<object>>>>(
+export function union<Tag extends string, V extends Readonly<Record<string, Schema<object>>>>(
   tag: Tag,
   variants: V,
 ): Schema<Union<Tag, V>> {
@@ -116,7 +106,7 @@ export function union<Tag extends string, V extends Readonly<Record<string, Vari
   return {
     read(wire, name) {
       if (!(wire instanceof Map)) throw new BadField(name)
-      const [kind, variant] = all.find(([kind, { recognizes }]) => recognizes?.(wire) ?? wire.get(tag) === kind) ?? []
+      const [kind, variant] = all.find(([kind]) => wire.get(tag) === kind) ?? []
       if (variant === undefined) throw new BadField(tag)
       return { [tag]: kind, ...variant.read(wire, name) } as Union<Tag, V>
     },
@@ -145,15 +135,11 @@ export function taggedTuple<Tag extends string, V extends Readonly<Record<string
   }
 }
 
-/**
- * A field that may be left out, as it is by the versions that lack it. A property that is set to undefined is normally
- * sent as that. It is `omitted` where a released version would refuse that, or where a signature covers the bytes.
- */
-export function optional<T>(field: Field<T>, ifUndefined: 'sent' | 'omitted' = 'sent'): Optional<T> {
+/** A field that may be left out. */
+export function optional<T>(field: Field<T>): Optional<T> {
   const schema = schemaOf(field)
   return {
     isOptional: true,
-    omitsUndefined: ifUndefined === 'omitted',
     read: (wire, name) => (wire === undefined ? undefined : schema.read(wire, name)),
     write: (value) => (value === undefined ? undefined : schema.write(value)),
   }
@@ -161,7 +147,7 @@ export function optional<T>(field: Field<T>, ifUndefined: 'sent' | 'omitted' = '
 
 /** An optional field that counts as left out if it is malformed. */
 export function ifValid<T>(field: Field<T>): Optional<T> {
-  const schema = optional(field, 'omitted')
+  const schema = optional(field)
   const read = (wire: unknown, name: string) => {
     try {
       return schema.read(wire, name)
@@ -171,23 +157,6 @@ export function ifValid<T>(field: Field<T>): Optional<T> {
     }
   }
   return { ...schema, read }
-}
-
-/** A field that is left out whenever it is undefined. Unlike an optional one, its property always exists. */
-export function omissible<T>(shape: Shape<T>): Schema<T | undefined> {
-  const { isOptional: _, ...schema } = optional(shape, 'omitted')
-  return schema
-}
-
-/** A field that has this value if it is left out. */
-export function withDefault<T>(field: Field<T>, value: NoInfer<T>): Schema<T> {
-  const { read, write } = schemaOf(field)
-  return { read: (wire, name) => (wire === undefined ? value : read(wire, name)), write }
-}
-
-/** A field that has another name on the wire. */
-export function renamed<S extends Schema<unknown>>(key: string, schema: S): S {
-  return { ...schema, key }
 }
 
 /** Adds a condition, such as one between several fields. `name` is the field that is blamed. */

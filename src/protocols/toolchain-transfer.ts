@@ -18,8 +18,7 @@ export const TOOLCHAIN_MESSAGE_MAX_BYTES = 256 * 1024
 /** Files travel in chunks of this size, each compressed on its own, so that a transfer can resume after any of them. */
 export const TOOLCHAIN_CHUNK_BYTES = 1024 * 1024
 
-/** `manifest` is the released name of an inventory. */
-const isInventoryRequest = fields({ ask: word('manifest'), id: isToolchainId, driver: isToolchainPath })
+const isInventoryRequest = fields({ ask: word('inventory'), id: isToolchainId, driver: isToolchainPath })
 export type InventoryRequest = Shaped<typeof isInventoryRequest>
 
 const isFileRequest = fields({

@@ -49,7 +49,7 @@ export class ToolchainFetcher {
 
   /** Rejects if the client does not send it. */
   inventory(client: PeerId, { id, driver }: ToolchainReference, signal: AbortSignal): Promise<ToolchainInventory> {
-    return this.#exchange(client, { ask: 'manifest', id, driver }, signal, async (session) => {
+    return this.#exchange(client, { ask: 'inventory', id, driver }, signal, async (session) => {
       const frame = await withDeadline(this.#components.clock, TOOLCHAIN_SLOW_QUERY_MS, signal, (deadline) =>
         session.read(TOOLCHAIN_MESSAGE_MAX_BYTES, deadline),
       )

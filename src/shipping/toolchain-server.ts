@@ -50,7 +50,7 @@ export class ToolchainServer {
     const frame = await this.#inTime(session, (signal) => session.read(TOOLCHAIN_MESSAGE_MAX_BYTES, signal))
     const request = frame && decodeToolchainRequest(frame)
     if (request?.ask === 'file') await this.#sendFile(session, request)
-    const inventory = request?.ask === 'manifest' ? await this.#components.own?.of(request) : undefined
+    const inventory = request?.ask === 'inventory' ? await this.#components.own?.of(request) : undefined
     if (inventory) await this.#inTime(session, (signal) => session.write(encodeToolchainMessage(inventory), signal))
     await session.close()
   }

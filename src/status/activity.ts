@@ -35,7 +35,7 @@ export const isNodeActivity = fields({
   jobs: list(isJobStatus, ACTIVITY_JOBS_MAX),
   builds: list(isBuildStatus, BUILDS_MAX),
   /** Part of its `hg stats --week`. */
-  week: added(fields({ savedCpuMs: added(counts), cpuMsByClient: added(counts) })),
+  week: added(fields({ savedCpuMs: counts, cpuMsByClient: counts })),
 })
 export type NodeActivity = Shaped<typeof isNodeActivity>
 export const isMeshActivity = list(isNodeActivity, PEERS_MAX + 1)

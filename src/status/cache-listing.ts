@@ -1,4 +1,4 @@
-import { added, fields, flag, nullable, number, type Shape, type Shaped, text, word } from '../base/data/shape.ts'
+import { fields, flag, nullable, number, type Shape, type Shaped, text, word } from '../base/data/shape.ts'
 import type { CacheStats } from '../cache/cache.ts'
 import { MAINTENANCE_TASKS, type MaintenanceProgress } from '../cache/store/cache-maintenance.ts'
 import type { JobTotals } from '../execution/calls/job-log.ts'
@@ -10,7 +10,7 @@ export const isCacheStatus = fields({
   maxBytes: number,
   blobs: number,
   results: number,
-  records: added(number),
+  records: number,
   hits: nullable(number),
   misses: nullable(number),
   evicted: nullable(number),

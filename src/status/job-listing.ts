@@ -62,7 +62,6 @@ const hasOutlook = fields({
   change: added(text),
   /** Set if it used a directory that the next build will not have. */
   isTemporary: added(flag),
-  /** Earlier versions have `cure` instead, in another form. */
   sharing: added(isSharingAdvice),
 })
 
@@ -92,12 +91,12 @@ export const isStats = fields({
   /** The parts of `byReason` whose cause is counted apart. Absent if there are none. */
   byCause: added(counts),
   /** The CPU time that the `cache` and a `peer` spared this machine. */
-  savedCpuMs: added(counts),
+  savedCpuMs: counts,
   /** The compiles that this machine ran for others, and their CPU time, by the client's name. */
-  byClient: added(counts),
-  cpuMsByClient: added(counts),
+  byClient: counts,
+  cpuMsByClient: counts,
   /** Ahead-of-time totals: compiles, results used by builds, and wasted CPU milliseconds. */
-  ahead: added(counts),
+  ahead: counts,
   /** Guesses at the compiles of running builds: started, used, and the CPU milliseconds of the used and the unused. */
   lookAhead: added(counts),
 })

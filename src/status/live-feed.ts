@@ -1,6 +1,6 @@
 import { pause } from '../base/async/repeat.ts'
 import type { Clock } from '../base/clock.ts'
-import { added, fields, number, type Shaped } from '../base/data/shape.ts'
+import { fields, number, type Shaped } from '../base/data/shape.ts'
 import { ACTIVITY_INTERVAL_MS, ACTIVITY_SPAN_MS, WATCHERS_MAX } from '../base/limits/limits.ts'
 import { isMeshActivity, type NodeActivity } from './activity.ts'
 import { isLostList, type LostPeer } from './lost-listing.ts'
@@ -12,8 +12,7 @@ export const isLiveNews = fields({
   /** By the serving node's clock, like all times in the event. */
   now: number,
   nodes: isWorkerList,
-  /** Absent before version 0.5.0. */
-  lost: added(isLostList),
+  lost: isLostList,
   activity: isMeshActivity,
 })
 export type LiveNews = Shaped<typeof isLiveNews>

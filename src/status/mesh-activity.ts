@@ -29,7 +29,7 @@ export interface MeshActivityComponents {
   readonly own: OwnActivity
 }
 
-/** How long to skip a peer that did not answer; its version may lack the protocol. */
+/** How long to skip a peer that did not answer. */
 const RETRY_AFTER_MS = 30_000
 
 /** Collects the build activity of the whole mesh by asking each node about its own builds. */

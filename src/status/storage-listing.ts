@@ -35,6 +35,6 @@ export const isArchiveRequest = fields({
   id: text,
   task: word('import', 'export-all', 'export-used'),
   file: text,
-  cwd: added(text),
-  umask: added(number),
+  cwd: text,
+  umask: number,
 })

@@ -42,7 +42,7 @@ const isToolchainGap = fields({
   slots: number,
   /** The version of the compiler that it lacks. */
   compiler: text,
-  /** A `GapState`, or one of a later version. */
+  /** A `GapState`. */
   state: text,
   /** Set while it is fetching. */
   percent: nullable(number),

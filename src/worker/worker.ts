@@ -151,7 +151,7 @@ export class Worker {
       throw refused(refusal)
     }
 
-    // No released client knows a code for this. After this one, it goes elsewhere and tries less and less often.
+    // After this code, the client goes elsewhere and tries less and less often.
     if (this.#components.isBlocked?.(session.peer)) return decline('stopping')
     if (this.#components.isAvailable?.() === false) return decline('busy') // Validating may run a compiler.
     const receive = await request.validate()
@@ -229,7 +229,7 @@ async function skipBytes(session: MeshSession, bytes: number, signal: AbortSigna
 interface WorkerDone {
   readonly result: RunResult
   readonly queuedMs: number
-  readonly sandboxMs?: number
+  readonly sandboxMs: number
   /** Whether it came from this node's cache. */
   readonly cached: boolean
 }

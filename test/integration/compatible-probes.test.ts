@@ -93,6 +93,7 @@ function worker(cwd: string, compiler: string, quirk: readonly string[]): Remote
       outputs: new Map(written.map((name) => [name, readFileSync(join(cwd, name))])),
       usage: { userMs: 0, systemMs: 0, wallMs: 0, maxRssBytes: 0 },
       queuedMs: 0,
+      sandboxMs: 0,
       cached: false,
       kept: false,
     }

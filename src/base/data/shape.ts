@@ -66,7 +66,7 @@ export function nullable<T>(shape: Shape<T>): Shape<T | null> {
   )
 }
 
-/** An optional field, which nodes of earlier versions omit. */
+/** An optional field. */
 export function added<T>(shape: Shape<T>): Shape<T | undefined> {
   return described(
     (value): value is T | undefined => value === undefined || shape(value),
@@ -87,7 +87,7 @@ export const counts: Shape<Readonly<Record<string, number>>> = described(
   (schemaOf) => ({ type: 'object', additionalProperties: schemaOf(number) }),
 )
 
-/** An object with at least these fields. Unknown fields, such as those of later versions, are ignored. */
+/** An object with at least these fields. Unknown fields are ignored. */
 export function fields<T extends object>(shapes: { readonly [K in keyof T]: Shape<T[K]> }): Shape<Fields<T>> {
   const wanted: readonly [string, Shape<unknown>][] = Object.entries(shapes)
   return described(

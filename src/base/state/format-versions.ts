@@ -18,7 +18,7 @@ export const FORMAT_VERSIONS = {
   'http.token': 1,
   // Unmarked. Content that a version does not understand is a pause without an end.
   'pause.json': 1,
-  // A field named `format`. A file that is a list has it in each entry, so that 0.3.0 can still read it.
+  // A field named `format`. A file that is a list has it in each entry.
   'cache-rules.cbor': 1,
   'cache-layouts.cbor': 1,
   'compatible.cbor': 2,
@@ -43,7 +43,7 @@ export const FORMAT_VERSIONS = {
   'history.sqlite': 4,
   'includes.sqlite': 1,
   'recipes.sqlite': 2,
-  'sources.sqlite': 1,
+  'sources.sqlite': 2,
   'result-folders.sqlite': 1,
   'outputs.sqlite': 1,
   // Part of each record's name. It also covers `agent.state`, `hit-reports` and `file-digests`, which are made anew if they are lost,

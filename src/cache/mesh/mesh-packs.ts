@@ -104,7 +104,7 @@ export class MeshPacks {
         sessions.use(peer, PACK_PROTOCOL, (session) => exchange(session, signal), signal),
       )
     } catch (error) {
-      log.debug('packs were not exchanged', { peer, why: messageOf(error) }) // Versions before 0.9.0 lack the protocol.
+      log.debug('packs were not exchanged', { peer, why: messageOf(error) })
       return []
     }
   }

@@ -7,7 +7,7 @@ import type { Shape } from '../../base/data/shape.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
 import { decodeAs } from '../../protocols/cbor.ts'
-import { type Mesh, MeshError, type MeshSession, type PeerId } from '../../protocols/mesh.ts'
+import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import {
   isNoticeOffer,
   isNoticeRequest,
@@ -99,8 +99,7 @@ export class NoticeExchange {
       } catch (error) {
         log.debug('notices were not delivered', { peer, why: messageOf(error) })
         const retryMs = retries.shift()
-        const isEarlierVersion = error instanceof MeshError && error.reason.code === 'MESH_PROTOCOL_UNKNOWN'
-        if (retryMs === undefined || isEarlierVersion) break
+        if (retryMs === undefined) break
         await pause(clock, retryMs, signal)
         this.#telling.set(peer, true)
       }

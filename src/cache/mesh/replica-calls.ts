@@ -60,8 +60,8 @@ export async function askReplica(
     reply = await nextReply(session, signal)
   }
   if (reply.status === 'refused') return { kind: 'miss', claimed: false, waited }
-  if (reply.status === 'unknown') return { kind: 'miss', claimed: claim && reply.claimed, waited }
-  if (reply.status !== 'known') throw malformed()
+  if (reply.status === 'miss') return { kind: 'miss', claimed: claim && reply.claimed, waited }
+  if (reply.status !== 'hit') throw malformed()
   const result = decodeActionResult(reply.result)
   if (result === undefined) throw malformed()
   patience.allow(CACHE_WAIT_MS) // Waiting for the thread pool or for memory is not the replica's fault.

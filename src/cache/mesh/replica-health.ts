@@ -11,7 +11,7 @@ import {
 import { PEERS_MAX } from '../../base/limits/limits.ts'
 import { CacheCodecError } from '../../protocols/cache-codec.ts'
 import { CompressionError } from '../../protocols/compression.ts'
-import { MeshError, type PeerId } from '../../protocols/mesh.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
 import { TransferError } from '../../protocols/transfer.ts'
 import { DamagedEntryError } from './cache-entry.ts'
 import { ReplicaError } from './replica-calls.ts'
@@ -112,12 +112,9 @@ function isFirstReplyTimeout(error: unknown): boolean {
   return error instanceof DeadlineError && error.reason.afterMs <= CACHE_FIND_UNPROVEN_MS
 }
 
-/**
- * Whether a replica sent invalid data, let a long wait time out, or lacks the protocol. None of these passes quickly.
- */
+/** Whether a replica sent invalid data, or let a long wait time out. Neither passes quickly. */
 function isLastingFault(error: unknown): boolean {
   if (error instanceof DeadlineError) return error.reason.afterMs >= CACHE_WAIT_MS
-  if (error instanceof MeshError) return error.reason.code === 'MESH_PROTOCOL_UNKNOWN'
   return INVALID_DATA_ERRORS.some((kind) => error instanceof kind)
 }
 

@@ -110,7 +110,7 @@ class CacheReplica {
       await this.#ended(claimed.ended, signal)
       if (await this.#sendEntry(session, key, signal)) return
     }
-    await sendReply(session, { status: 'unknown', claimed: claimed.kind === 'yours' }, signal)
+    await sendReply(session, { status: 'miss', claimed: claimed.kind === 'yours' }, signal)
   }
 
   /** Sends a key's entry. Returns false if there is none that may be replicated, or too much is already in transit. */
@@ -124,7 +124,7 @@ class CacheReplica {
       const result = encodeActionResult(found)
       if (cacheEntry === undefined || result === undefined) return false
       const packed = await packOutputs(cacheEntry)
-      await sendReply(session, { status: 'known', result, sentBytes: packed.length }, signal)
+      await sendReply(session, { status: 'hit', result, sentBytes: packed.length }, signal)
       await sendBytes(session, packed, signal)
       return true
     } finally {

@@ -72,7 +72,7 @@ export class ResultBatches {
       const entries = list.flatMap((bytes) => decodePortableEntry(bytes) ?? []).filter(({ key }) => keys.includes(key))
       return entries.reduce((sum, { result }) => sum + totalBytes(result), 0) > BATCH_MAX_BYTES ? [] : entries
     } catch (error) {
-      log.debug('a batch of results did not arrive', { peer, why: messageOf(error) }) // Versions before 0.9.0 lack the protocol.
+      log.debug('a batch of results did not arrive', { peer, why: messageOf(error) })
       return []
     }
   }

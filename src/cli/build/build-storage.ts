@@ -30,7 +30,7 @@ export async function finishStorage(
   const named = namedDestinations(env, cwd)
   const finish = async () => {
     if (waits || (mayWait && isInContainer()))
-      await components.ask('save-results', isAnything, { build }, STORAGE_FLUSH_BUILD_MS).catch(() => undefined) // An older node does not know it.
+      await components.ask('save-results', isAnything, { build }, STORAGE_FLUSH_BUILD_MS).catch(() => undefined) // The uploads may still end in time.
     const before = await components.ask('storage', isStorageStatus, { build, named, afterStores: waits })
     if (!waits || before?.mode !== 'read-write' || isSilent(before)) return before
     const givesUp = (status: StorageStatus) => status.isSettled || isSilent(status) // A build waits for no retry.

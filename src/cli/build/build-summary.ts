@@ -164,7 +164,7 @@ async function cachedCodeLines(
  */
 export async function missedPeers(ask: AskAgent, { localReasons }: BuildSummary): Promise<string | undefined> {
   if ((localReasons['no-peers'] ?? 0) === 0) return undefined
-  const unreached = await ask('unreached-peers', isUnreachedList).catch(() => undefined) // Older nodes lack this query.
+  const unreached = await ask('unreached-peers', isUnreachedList).catch(() => undefined)
   const [first] = (unreached ?? []).filter(({ reason }) => reason !== 'other-key')
   if (first?.reason === 'not-there') return first.problem
   if (first?.reason === 'refused') return `${first.problem}; ${first.hint}`
@@ -173,7 +173,7 @@ export async function missedPeers(ask: AskAgent, { localReasons }: BuildSummary)
 
 /** The lines of a build's summary about `--verify` and about peers that were newly found wrong. */
 export async function checkResults(ask: AskAgent, build: string): Promise<readonly string[]> {
-  const checks = await ask('build-checks', isBuildChecks, { build }).catch(() => undefined) // Older nodes lack this query.
+  const checks = await ask('build-checks', isBuildChecks, { build }).catch(() => undefined)
   const notices = (checks?.faulty ?? []).map(faultyNotice)
   return [
     ...(checks?.verified ? verifiedLines(checks.verified) : []),

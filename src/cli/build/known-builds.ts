@@ -103,7 +103,7 @@ export class KnownBuilds implements BuildStarter {
     this.#stateDirectory = stateDirectory
     this.#saved = new SavedState(components, () => encode({ version, builds: this.#builds }))
     const stored = decodeAs(isFile, components.file.read())
-    this.#builds = stored?.version === version ? stored.builds : [] // `hgbuild` may have to say that the node is older.
+    this.#builds = stored?.version === version ? stored.builds : [] // Another version may start builds in another way.
   }
 
   async stop(): Promise<void> {

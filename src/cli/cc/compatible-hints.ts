@@ -30,7 +30,7 @@ export interface CompatibleView {
   readonly isOptedIn: boolean
 }
 
-/** The probes for a build's compilers, or all. They are null if the build did not ask for any, or the node is older. */
+/** The probes for a build's compilers, or all. They are null if the build did not ask for any. */
 export async function probesOf(ask: AskAgent, build?: string): Promise<ProbeListing> {
   return (await ask('compatible-probes', isProbeListing, { build }).catch(() => undefined)) ?? { probes: null }
 }

@@ -6,7 +6,7 @@ import { counted } from '../terminal/wording.ts'
 
 /** Reports the sources for which the compiler read a file that the include scanner had missed. */
 export async function checkScanner({ ask }: Pick<CheckContext, 'ask'>): Promise<readonly Diagnosis[]> {
-  const mismatches = (await ask('scanner-mismatches', isMismatchList).catch(() => undefined)) ?? [] // Older nodes lack this query.
+  const mismatches = (await ask('scanner-mismatches', isMismatchList).catch(() => undefined)) ?? []
   const latest = mismatches.at(-1)
   if (latest === undefined) return []
   const more = mismatches.length === 1 ? '' : `, and files of ${counted(mismatches.length - 1, 'other source')}`

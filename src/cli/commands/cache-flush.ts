@@ -42,8 +42,7 @@ export const cacheFlush: Command = {
       const problem = [unfinishedUploads(status), ...(notice ? [notice.problem] : [])].join(': ')
       throw new CommandError(EXIT.failed, problem, notice?.hint ?? 'run it again, or raise --timeout')
     }
-    // Older nodes lack this query.
-    const [left] = (await ask('postponed-uploads', isPostponedUploads, named).catch(() => undefined)) ?? []
+    const [left] = (await ask('postponed-uploads', isPostponedUploads, named)) ?? []
     if (left !== undefined) {
       const problem = unfinishedUploads({ url: left.url || 'a bucket', pending: left.count })
       throw new CommandError(EXIT.failed, problem, 'run this with the HG_CACHE_REMOTE and AWS settings of that build')

@@ -76,7 +76,7 @@ export const configList: Command = {
     const { ask, stateDirectory, terminal } = context
     const sources = await settingsSources({}, context)
     const values = await nodeSettings({}, context)
-    const node = await ask('settings', isRunningSettings).catch(() => undefined) // Older nodes lack this query.
+    const node = await ask('settings', isRunningSettings).catch(() => undefined) // The files can be listed without it.
     const settings = NAMED_SETTINGS.flatMap(([name, setting]) => {
       const source = sourceOf(setting, sources)
       if (setting.hidden && source === undefined) return []
@@ -135,7 +135,7 @@ async function apply(context: Context, key: string): Promise<void> {
   const { ask, env, terminal } = context
   const [name, { variable }] = settingNamed(key)
   if (env[variable]) terminal.err(`warning: ${variable} is set in this shell, and overrides the file\n`)
-  const node = await ask('reload-settings', isRunningSettings).catch(() => []) // An older node needs a restart.
+  const node = await ask('reload-settings', isRunningSettings).catch(() => []) // A node of another release needs a restart.
   if (node === undefined) return
   const running = node.find((each) => each.name === key)
   const saved = (await nodeSettings({}, { ...context, env: {} }))[name] ?? null

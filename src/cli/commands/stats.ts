@@ -37,7 +37,12 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
   const { calls, compiles, remote, cached, links = 0, linksCached = 0, byMiss, byCache, byPeer, byReason } = stats
   const { compiles: early = 0, used = 0, vainMs = 0 } = stats.ahead ?? {}
   const { started = 0, grouped = 0, used: guessed = 0, unusedMs = 0 } = stats.lookAhead ?? {}
-  const { savedCpuMs: { cache = 0, peer = 0 } = {}, byClient = {}, cpuMsByClient = {}, notRepeated = {} } = stats
+  const {
+    savedCpuMs: { cache = 0, peer = 0 },
+    byClient,
+    cpuMsByClient,
+    notRepeated = {},
+  } = stats
   const sum = (counts: Readonly<Record<string, number>>) => Object.values(counts).reduce((all, count) => all + count, 0)
   const work = (count: number, cpuMs = 0) => `${count} (${elapsed(cpuMs)} of CPU time)`
   const missed = sum(byMiss)

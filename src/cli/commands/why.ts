@@ -36,8 +36,7 @@ export const why: Command = {
     // A name that is no file here may be that of a source in any directory.
     const isSearch = !exact && !existsSync(path)
     const job = isSearch ? namesake : exact
-    // A node before 0.5.0 does not know this query.
-    const lastGuess = (source: string) => ask('last-guess', nullable(isSentGuess), source).catch(() => undefined)
+    const lastGuess = (source: string) => ask('last-guess', nullable(isSentGuess), source)
     const guess = await lastGuess(job?.path ?? (isSearch ? argument : path))
     if (!job && !guess) {
       if (/(?<!\b(?:lib|main|build))\.rs$/.test(argument))

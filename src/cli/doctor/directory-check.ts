@@ -37,7 +37,7 @@ function seenDifferently(path: string): Diagnosis {
   }
 }
 
-/** An older node lacks the request, and another check reports a silent one. */
+/** Another check reports a node that does not answer. */
 function unanswered(error: unknown): undefined {
   if (error instanceof AgentError) return undefined
   throw error

@@ -32,7 +32,7 @@ export async function checkRecords({
   ask,
   stateDirectory,
 }: Pick<CheckContext, 'ask' | 'stateDirectory'>): Promise<readonly Diagnosis[]> {
-  const failures = (await ask('record-failures', isRecordFailureList).catch(() => undefined)) ?? [] // Older nodes lack this query.
+  const failures = (await ask('record-failures', isRecordFailureList).catch(() => undefined)) ?? []
   return RECORD_NAMES.flatMap((name) => {
     const path = join(stateDirectory, name)
     const failure = failures.find(({ file }) => file === name)

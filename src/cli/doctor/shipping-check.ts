@@ -12,7 +12,7 @@ export async function checkShipping({ ask }: Pick<CheckContext, 'ask'>): Promise
       todo: hint,
     }),
   )
-  const listing = await ask('toolchains', isToolchainListing).catch(() => undefined) // Older nodes lack this query.
+  const listing = await ask('toolchains', isToolchainListing).catch(() => undefined)
   const unusable = (listing?.shipped ?? []).flatMap(({ driver, from, failure }): readonly Diagnosis[] =>
     failure === null
       ? []

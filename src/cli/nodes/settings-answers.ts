@@ -5,7 +5,7 @@ import { isAnything } from '../agent-client.ts'
 import type { CommandCall, Context } from '../command.ts'
 import { settingsSources } from './node-settings.ts'
 
-/** Leaves room for the settings of later versions. */
+/** More than there are. */
 const SETTINGS_MAX = 1_000
 
 /** The settings that a node runs with. `override` is its flag or variable, if one hides config.toml. */

@@ -130,5 +130,5 @@ function recordTimes({ call: { times } }: Job, { answer }: Answered, remoteMs: n
   times.remoteMs = remoteMs
   times.queueMs = Math.min(answer.queuedMs, remoteMs)
   times.compileMs = Math.min(answer.usage.wallMs, remoteMs - times.queueMs)
-  times.sandboxMs = Math.min(answer.sandboxMs ?? 0, remoteMs - times.queueMs - times.compileMs)
+  times.sandboxMs = Math.min(answer.sandboxMs, remoteMs - times.queueMs - times.compileMs)
 }

@@ -9,8 +9,6 @@ import type { RecordFailure, RecordName } from './record-failure.ts'
 
 export interface RecordKind extends TablesKind {
   readonly file: RecordName
-  /** Tables and indexes that were added without a migration, so that earlier versions still open the file. */
-  readonly addedTables?: readonly string[]
   readonly indexes: readonly string[]
 }
 
@@ -120,7 +118,6 @@ export class RecordFile<Change> {
       const tables = this.#components.open(kind, this.#fail)
       this.#tables = tables
       tables.transaction(() => {
-        for (const table of kind.addedTables ?? []) tables.get(`CREATE TABLE IF NOT EXISTS ${table}`).run()
         for (const index of kind.indexes) tables.get(`CREATE INDEX IF NOT EXISTS ${index}`).run()
       }, this.#fail)
     }

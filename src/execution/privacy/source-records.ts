@@ -19,12 +19,11 @@ const KIND: RecordKind = {
   migrations: [
     `CREATE TABLE private (source TEXT NOT NULL UNIQUE) STRICT;
   CREATE TABLE guessed (source TEXT PRIMARY KEY, peer TEXT NOT NULL, at REAL NOT NULL) STRICT, WITHOUT ROWID;`,
-  ],
-  addedTables: [
     // Up to 0.8.0, `private` had only the sources that were named on command lines, so their headers are not known.
-    `private_directories AS
-    SELECT source, rtrim(source, replace(replace(source, '/', ''), '\\', '')) AS directory FROM private`,
-    'public (path TEXT NOT NULL UNIQUE, digest TEXT NOT NULL) STRICT',
+    // 0.9.0 made these tables in format 1.
+    `CREATE TABLE IF NOT EXISTS private_directories AS
+    SELECT source, rtrim(source, replace(replace(source, '/', ''), '\\', '')) AS directory FROM private;
+  CREATE TABLE IF NOT EXISTS public (path TEXT NOT NULL UNIQUE, digest TEXT NOT NULL) STRICT;`,
   ],
   indexes: ['directories_by_source ON private_directories (source)', 'by_directory ON private_directories (directory)'],
 }

@@ -25,7 +25,7 @@ import type { AskedCompile } from './obstacles.ts'
 export interface ObservedCommand {
   readonly words: readonly string[]
   readonly cwd: string
-  /** The names of its environment variables. Older versions of `hgbuild` do not tell. */
+  /** The names of its environment variables. */
   readonly variables?: readonly string[]
 }
 

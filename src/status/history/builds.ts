@@ -17,7 +17,7 @@ export const isBuildStatus = fields({
   cached: number,
   here: number,
   /** The remote compiles, by peer name. */
-  byPeer: added(counts),
+  byPeer: counts,
   /** The single-core time that all calls took, or would have taken locally. */
   costMs: number,
   /** Estimated time saved by peers and the cache; null if there was none, or the build is still running. */

@@ -33,8 +33,6 @@ export interface StoredToolchain {
 }
 
 const FORMAT = FORMAT_VERSIONS['shipped-toolchains']
-/** Versions up to 0.6.0 read only this format. They would pass a restricted toolchain on to any peer. */
-const UNRESTRICTED_FORMAT = 1
 /** Ends the name of a file that is still arriving. */
 const PARTIAL = '.part'
 /** The compile may run as another user, and nobody may change the file. */
@@ -94,8 +92,7 @@ export class ToolchainStore {
     const path = this.#recordOf(inventory)
     if (this.newerRecords.includes(path)) throw new Error(`${path} belongs to a newer version of hybridgrid`)
     makeFolder(this.#files, 0o700)
-    const format = rest.isRestricted ? FORMAT : UNRESTRICTED_FORMAT
-    await replaceFile(path, JSON.stringify({ manifest: inventory, ...rest, format }))
+    await replaceFile(path, JSON.stringify({ manifest: inventory, ...rest, format: FORMAT }))
   }
 
   /** Removes a toolchain's record. `sweep` removes its files. */

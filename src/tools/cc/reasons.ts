@@ -82,8 +82,7 @@ const OWN = {
     why: 'no other machine can compile LTO partitions with this compiler',
     brief: 'no machine for LTO partitions',
     counted: 'with no machine for LTO partitions',
-    remedy:
-      'A worker needs hybridgrid 0.3.0 or later with the full sandbox, and the same gcc, either installed or shipped.',
+    remedy: 'A worker needs the full sandbox, and the same gcc, either installed or shipped.',
   },
   'text-unfit': {
     why: 'its preprocessed source would compile differently on another machine',

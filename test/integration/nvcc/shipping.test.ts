@@ -73,13 +73,12 @@ test('a worker without the toolkit gets cicc and ptxas only with --ship-cuda', {
     assert.deepEqual(await compile('--no-fallback'), ['cicc', 'ptxas'])
   })
 
-  await t.test('the worker keeps no other step’s program, in a format that 0.6.0 leaves alone', () => {
+  await t.test('the worker keeps no other step’s program', () => {
     const records = globSync(join(worker.status.home, 'shipped-toolchains/*.json')).map(
-      (path): Omit<StoredToolchain, 'inventory'> & { format: number; manifest: StoredToolchain['inventory'] } =>
+      (path): Omit<StoredToolchain, 'inventory'> & { manifest: StoredToolchain['inventory'] } =>
         JSON.parse(readFileSync(path, 'utf8')),
     )
-    const { format, manifest: inventory } = records.find(({ isRestricted }) => isRestricted) ?? assert.fail()
-    assert.equal(format, 2)
+    const { manifest: inventory } = records.find(({ isRestricted }) => isRestricted) ?? assert.fail()
     assert.deepEqual(inventory.omitted?.toSorted(), ['cudafe++', 'fatbinary', 'libdevice.10.bc', 'nvcc.profile'])
   })
 })

@@ -84,7 +84,7 @@ async function recordedNode(t: TestContext) {
     assert.deepEqual(peer.requests, [])
     const keys = storedKeys()
     assert.ok(keys.length >= 2, 'results are cached locally')
-    for (const key of keys) assert.equal(await peer.find(key), 'unknown')
+    for (const key of keys) assert.equal(await peer.find(key), 'miss')
 
     const jobs = (await ask('jobs', isJobList)) ?? []
     assert.match(JSON.stringify(jobs), /secret1\.c/, 'the user still sees the jobs')
@@ -128,9 +128,9 @@ test('a result is no longer served once its project is marked', async (t) => {
   await build('user', 'gcc', '-c', 'secret-user.c')
   await receives('store', '')
   const answers = () => Promise.all(storedKeys().map(peer.find))
-  assert.deepEqual(await answers(), ['known'])
+  assert.deepEqual(await answers(), ['hit'])
   await run('secret', HG, 'local-only', 'on')
-  assert.deepEqual(await answers(), ['unknown'])
+  assert.deepEqual(await answers(), ['miss'])
 })
 
 test('a build stays local under plain sudo, and when config.toml names a key that the node lacks', async (t) => {

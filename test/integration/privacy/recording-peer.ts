@@ -28,7 +28,7 @@ const NEVER = new AbortController().signal
 /** The key with which a node opens its first session to a replica. */
 const NO_KEY = /^0+$/
 const CACHE_REPLIES = {
-  find: { status: 'unknown', claimed: false },
+  find: { status: 'miss', claimed: false },
   store: { status: 'refused' },
   relay: { status: 'refused' },
   end: { status: 'ended' },

@@ -60,10 +60,10 @@ async function machine(
       contents,
     })
   }
-  const run = (task: ArchiveTask['task'], file: string, caller: Pick<ArchiveTask, 'cwd' | 'umask'> = {}) =>
+  const run = (task: ArchiveTask['task'], file: string, caller: Partial<ArchiveTask> = {}) =>
     runArchiveTask(
       { cache, rules, meshKey, maxBytes, markedKeys: () => new Set(), signatures: fakeSignatures('') },
-      { task, file, ...caller },
+      { task, file, cwd: file, umask: 0o022, ...caller },
       NEVER,
     )
   const exported = async () => {

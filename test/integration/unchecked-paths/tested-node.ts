@@ -77,7 +77,7 @@ export class TestedNode {
     const jobs = await askNode(this.home, 'jobs', isJobList)
     const log = await mustRun([join(BIN, 'hg'), 'node', 'logs'], { env: this.#env })
     const { notRepeated } = await askNode(this.home, 'stats', isStats)
-    const commands = (await lastBuild(this.home).catch(() => undefined))?.commands // Older versions lack this query.
+    const commands = (await lastBuild(this.home).catch(() => undefined))?.commands
     return `${JSON.stringify({ job: jobs.at(-1), notRepeated, commands })}\n${log.slice(-1_500)}`
   }
 }

@@ -57,6 +57,7 @@ export function compiled(changes: Partial<RemoteResult> = {}): RemoteResult {
     outputs: new Map([['main.o', Buffer.from('OBJECT')]]),
     usage: { wallMs: 1, userMs: 1, systemMs: 0, maxRssBytes: 0 },
     queuedMs: 0,
+    sandboxMs: 0,
     cached: false,
     kept: false,
     ...changes,

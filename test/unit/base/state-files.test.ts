@@ -16,7 +16,7 @@ function stateDirectory(t: TestContext) {
   return { folder, path: join(folder, NAME), file: stateFile(silentLog, folder, NAME) }
 }
 
-test('a file from 0.3.0 opens, and is written with its format in a shape that 0.3.0 reads', async (t) => {
+test('a file from 0.3.0 opens, and is written with its format', async (t) => {
   const { path, file } = stateDirectory(t)
   assert.equal(file.read(), undefined)
   writeFileSync(path, encode(NAMES))

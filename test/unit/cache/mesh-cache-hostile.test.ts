@@ -50,7 +50,7 @@ function replying(...replies: readonly CacheReply[]): Serve {
 function known({ result }: CacheEntry, packed: Uint8Array, sentBytes = packed.length): Serve {
   const encoded = encodeActionResult(result)
   assert.ok(encoded)
-  return withDiagnosticsIn(encodeCacheReply({ status: 'known', result: encoded, sentBytes }), packed)
+  return withDiagnosticsIn(encodeCacheReply({ status: 'hit', result: encoded, sentBytes }), packed)
 }
 
 /** `GOOD` with another result, signed by its producer all the same. */
@@ -72,9 +72,9 @@ const liars: Readonly<Record<string, Serve>> = {
   'sends garbage': withDiagnosticsIn(Buffer.from('garbage')),
   'sends a frame over the bound': withDiagnosticsIn(new Uint8Array(CACHE_FRAME_MAX_BYTES + 1)),
   'answers another question': replying({ status: 'kept' }),
-  'sends a result that is none': replying({ status: 'known', result: Uint8Array.of(1), sentBytes: 1 }),
+  'sends a result that is none': replying({ status: 'hit', result: Uint8Array.of(1), sentBytes: 1 }),
   'sends a result over the bound': replying({
-    status: 'known',
+    status: 'hit',
     result: new Uint8Array(ACTION_RESULT_MAX_BYTES),
     sentBytes: 1,
   }),
@@ -131,7 +131,7 @@ suite('a replica that lies', () => {
     lookUpPast(({ clock }) => async (session) => {
       await session.read(CACHE_FRAME_MAX_BYTES)
       const result = encodeActionResult(GOOD.result) ?? new Uint8Array()
-      await session.write(encodeCacheReply({ status: 'known', result, sentBytes: PACKED.length }))
+      await session.write(encodeCacheReply({ status: 'hit', result, sentBytes: PACKED.length }))
       for (const byte of PACKED) {
         await clock.sleep(CACHE_TRANSFER_MS)
         await session.write(Uint8Array.of(byte))

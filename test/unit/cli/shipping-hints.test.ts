@@ -47,15 +47,6 @@ test('a worker without a sandbox is named', async () => {
   ])
 })
 
-test('a worker whose version does not know a tool is told to upgrade', async () => {
-  const used = [{ ...GCC, driver: '/usr/bin/rustc' }]
-  const lines = await shippingLines(
-    clientOf([peer('old', { tools: {} }), peer('new', { tools: { rustc: [] } })], { used }),
-    MISSING,
-  )
-  assert.match(lines.join('\n'), /^old lacks .*; upgrade hybridgrid on old to use it there\nnew lacks .* so far/)
-})
-
 test('a transfer shows in the summary, the progress line and the list of peers', async () => {
   const peers = [peer('pi', { fetchedPercent: 30 }), peer('nas', { fetchedPercent: 50 })]
   const ask = clientOf(peers)

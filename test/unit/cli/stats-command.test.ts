@@ -6,7 +6,20 @@ import { JobLog } from '../../../src/execution/calls/job-log.ts'
 import { countsOf, statsOf } from '../../../src/status/history/day-counts.ts'
 import { stats } from '../../../src/status/job-listing.ts'
 
-const NONE = { calls: 0, compiles: 0, remote: 0, cached: 0, byMiss: {}, byCache: {}, byPeer: {}, byReason: {} }
+const NONE = {
+  calls: 0,
+  compiles: 0,
+  remote: 0,
+  cached: 0,
+  byMiss: {},
+  byCache: {},
+  byPeer: {},
+  byReason: {},
+  savedCpuMs: {},
+  byClient: {},
+  cpuMsByClient: {},
+  ahead: {},
+}
 
 function line(stats: Partial<Parameters<typeof statsTable>[0]>, begin: string): string | undefined {
   const lines = statsTable({ ...NONE, ...stats }).split('\n')

@@ -74,7 +74,7 @@ async function givenAway(t: TestContext, changes: Partial<NodeBasics['settings']
   return {
     unusedFile,
     offer: announced().shipsToolchains.length > 0,
-    inventory: await isAnswered({ ask: 'manifest', id, driver: own.driver }),
+    inventory: await isAnswered({ ask: 'inventory', id, driver: own.driver }),
     usedFile: await isAnswered({ ...file, id }),
     fetchedFile: await isAnswered({ ...file, id: fetched.id }),
   }

@@ -6,5 +6,4 @@ test('a build names its busiest peers, and sums up those that do not fit or are 
   const build = { remote: 9, cached: 0, here: 1, byPeer: { pi: 2, pc: 7 } }
   assert.equal(countsByPlace(build, 'mac', 2), '7 on pc, 2 on pi, 1 on mac')
   assert.equal(countsByPlace(build, 'mac', 1), '7 on pc, 2 on other machines, 1 on mac')
-  assert.equal(countsByPlace({ remote: 9, cached: 3, here: 0 }, 'mac', 2), '9 on other machines, 3 cached')
 })

@@ -31,8 +31,8 @@ test('requests and replies survive the way over the wire', () => {
   ]
   for (const request of requests) assert.deepEqual(decodeCacheRequest(encodeCacheRequest(request)), request)
   const replies: readonly CacheReply[] = [
-    { status: 'known', result, sentBytes: 77 },
-    { status: 'unknown', claimed: true },
+    { status: 'hit', result, sentBytes: 77 },
+    { status: 'miss', claimed: true },
     { status: 'running' },
     { status: 'wanted' },
     { status: 'kept' },
@@ -45,9 +45,9 @@ test('requests and replies survive the way over the wire', () => {
 
 test('the largest result fits in a frame', () => {
   const request = { ask: 'store', key, result: new Uint8Array(ACTION_RESULT_MAX_BYTES) } as const
-  const reply = { status: 'known', result: request.result, sentBytes: CACHE_ENTRY_MAX_BYTES } as const
+  const reply = { status: 'hit', result: request.result, sentBytes: CACHE_ENTRY_MAX_BYTES } as const
   assert.equal(decodeCacheRequest(encodeCacheRequest(request)).ask, 'store')
-  assert.equal(decodeCacheReply(encodeCacheReply(reply)).status, 'known')
+  assert.equal(decodeCacheReply(encodeCacheReply(reply)).status, 'hit')
 })
 
 suite('what is no request is refused', () => {
@@ -70,10 +70,10 @@ suite('what is no request is refused', () => {
 suite('what is no reply is refused', () => {
   const bad: Readonly<Record<string, unknown>> = {
     'another status': { status: 'maybe' },
-    'outputs beyond the bound': { status: 'known', result, sentBytes: 2 * CACHE_ENTRY_MAX_BYTES },
-    'outputs below nothing': { status: 'known', result, sentBytes: -1 },
-    'half a byte': { status: 'known', result, sentBytes: 0.5 },
-    'a claim that is no yes or no': { status: 'unknown', claimed: 1 },
+    'outputs beyond the bound': { status: 'hit', result, sentBytes: 2 * CACHE_ENTRY_MAX_BYTES },
+    'outputs below nothing': { status: 'hit', result, sentBytes: -1 },
+    'half a byte': { status: 'hit', result, sentBytes: 0.5 },
+    'a claim that is no yes or no': { status: 'miss', claimed: 1 },
   }
   for (const [why, value] of Object.entries(bad)) {
     test(why, () => assert.throws(() => decodeCacheReply(encode(value)), CacheCodecError))
@@ -87,7 +87,7 @@ test('a frame over the bound is not even parsed', () => {
 test('hostile bytes give our own error and nothing else', () => {
   const good = [
     encodeCacheRequest({ ask: 'store', key, result }),
-    encodeCacheReply({ status: 'known', result, sentBytes: 77 }),
+    encodeCacheReply({ status: 'hit', result, sentBytes: 77 }),
   ]
   for (let seed = 0; seed < 3_000; seed += 1) {
     const noise = seededBuffer(seed, 6)

@@ -108,7 +108,7 @@ suite('a tree that is none is refused', () => {
     'a size below zero': { defined: [[0, '/a', DIGEST, -1, 1]] },
     'a size beyond the bound': { defined: [[0, '/a', DIGEST, 2 ** 40, 1]] },
     'a broken second': { defined: [[0, '/a', DIGEST, 1, 0.5]] },
-    'a kind of a later version': { defined: [[9, '/a']] },
+    'an unknown kind': { defined: [[9, '/a']] },
     'an entry that is no list': { defined: ['/a'] },
     'more entries than a tree has': { defined: Array.from({ length: TREE_ENTRIES_MAX + 1 }, () => [2, '/']) },
     'numbers that end in the middle': { used: Uint8Array.of(0x80) },
@@ -174,16 +174,7 @@ test('numbers take one byte below 128, two below 16,384', () => {
   assert.deepEqual(decodeNumbers(encodeNumbers([])), [])
 })
 
-test('the diagnostics format is called `speech` on the wire, as released', () => {
-  const format = { args: ['-fdiagnostics-color=always'], env: [] }
-  const frame = encodeCompileRequest({ ...TEXT, format })
-  assert.deepEqual(
-    [decode(frame).speech, decode(frame).format, decodeCompileRequest(frame).format],
-    [format, undefined, format],
-  )
-})
-
-test('a relative compiler is sent without the field that older workers require', () => {
+test('a relative compiler is sent in place of its absolute path', () => {
   const request = { ...TREE, calledAs: '../bin/gcc', input: { ...TREE_INPUT, compiler: '/home/ada/../bin/gcc' } }
   const frame = encodeCompileRequest(request)
   assert.equal(decode(frame).input.compiler, undefined)

@@ -23,14 +23,6 @@ test('the largest reply can be read', () => {
   assert.deepEqual(decodePeersReply(encodePeersReply(peers)), peers)
 })
 
-test('a later version may add fields, and want more peers than it gets', () => {
-  assert.deepEqual(decodePeersRequest(encode({ ...REQUEST, count: 5_000, more: 1 })), {
-    ...REQUEST,
-    count: PEERS_WANTED,
-  })
-  assert.deepEqual(decodePeersReply(encode({ peers: [{ ...PEER, more: 1 }], more: 1 })), [PEER])
-})
-
 test('a message beyond its bounds is refused', () => {
   const requests = [
     { port: 65_536 },

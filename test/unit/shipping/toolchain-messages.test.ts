@@ -21,7 +21,7 @@ import { inventoryOf } from './inventories.ts'
 const INVENTORY = inventoryOf('sdk', ['driver', 'cc1'])
 const { id, driver } = INVENTORY
 const REQUESTS: readonly ToolchainRequest[] = [
-  { ask: 'manifest', id, driver },
+  { ask: 'inventory', id, driver },
   { ask: 'file', id, digest: sha256('cc1'), offset: 0 },
 ]
 const NAMES = ['opt', 'sdk', 'bin', 'gcc', 'lib', '0', 'a', 'a', 'b', '..', '.', '', 'proc', 'dev', 'a:b', '\0']
@@ -73,7 +73,7 @@ test('a damaged message is either valid or refused with our own error', () => {
     const inventory = decoded(decodeInventory, damaged(INVENTORY, random), seed)
     if (inventory !== undefined) assertSafe(inventory, seed)
     const request = decoded(decodeToolchainRequest, damaged(random.pick(REQUESTS), random), seed)
-    if (request?.ask === 'manifest') assert.equal(posix.resolve('/', request.driver), request.driver, `seed ${seed}`)
+    if (request?.ask === 'inventory') assert.equal(posix.resolve('/', request.driver), request.driver, `seed ${seed}`)
     if (request?.ask !== 'file') continue
     assert.match(request.digest, /^[0-9a-f]{64}$/, `seed ${seed}`)
     assert(Number.isSafeInteger(request.offset) && request.offset >= 0, `seed ${seed}`)

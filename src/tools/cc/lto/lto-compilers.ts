@@ -12,7 +12,7 @@ export interface LtoCompilersComponents {
   readonly table: PathTable
 }
 
-// Identifies lto1, which compiles gcc's partitions. It is not part of a toolchain's ID, which older nodes compare too.
+// Identifies lto1, which compiles gcc's partitions. It is not part of a toolchain's ID, which stored keys contain.
 
 /** The digest of a toolchain's lto1 as it is now. Undefined if it has none. Never rejects. */
 export async function ltoCompilerDigest(

@@ -23,9 +23,7 @@ export function treeArguments(invocation: CompileInvocation): TreeArguments {
   return { args: ['-c', ...read, '-x', language, source, '-o', object], outputs: [object] }
 }
 
-/**
- * A suffix that no build uses. With plain `.o`, a peer of an earlier version could return another call's cached object.
- */
+/** A suffix that no build uses. With plain `.o`, the cache could give another call's object. */
 const LINKED_SUFFIX = '.linked.o'
 
 /** The arguments and outputs of a local-only action: the call as given, including its link step. */

@@ -128,7 +128,7 @@ function cachingPlan(
 
 /**
  * Offers the toolkit for shipping, and returns the peers that have it or might fetch it while a step waits. Placement
- * chooses only among those that have it. Older releases do not announce nvcc, so they are never among these.
+ * chooses only among those that have it.
  */
 function peersWithToolkit({ peers, toolchainsInUse }: ToolComponents, toolchain: AnyToolchain): ReadonlySet<PeerId> {
   toolchainsInUse?.note(toolchain)

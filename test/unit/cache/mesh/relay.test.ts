@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { decode } from 'cborg'
 import { CACHE_RELAY_KEPT_MS } from '../../../../src/base/limits/cache-limits.ts'
 import { storeEntry } from '../../../../src/cache/mesh/cache-entry.ts'
 import { askToRelay } from '../../../../src/cache/mesh/replica-calls.ts'
 import { signedResult } from '../../../../src/cache/mesh/signatures.ts'
-import { encodeCacheReply } from '../../../../src/protocols/cache-codec.ts'
 import { entryOf, fakeSignatures } from '../memory-store.ts'
 import { MeshCacheBench, NEVER } from '../mesh-cache-rig.ts'
 
@@ -51,18 +49,6 @@ test('newer outputs displace old ones, and are not taken for them', async () => 
   const { client, worker, result } = await compiled()
   worker.sent.add(client.id, [Buffer.alloc(OBJECT.length, 'other')])
   assert.equal(await worker.sent.take(client.id, result), undefined)
-})
-
-test('an older worker sees a harmless request, and the client uploads', async () => {
-  const { worker, share } = await compiled()
-  const seen: unknown[] = []
-  worker.serve = async (session) => {
-    const { ask, key } = decode((await session.read(10_000)) ?? assert.fail())
-    seen.push(ask, key.some(Boolean))
-    await session.write(encodeCacheReply({ status: 'ended' }))
-  }
-  assert.deepEqual(await share(), ['a', 'b'])
-  assert.deepEqual(seen, ['end', false])
 })
 
 test('a worker relays only for the client that got the outputs, and only to members', async () => {

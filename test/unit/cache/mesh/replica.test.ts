@@ -80,7 +80,7 @@ suite('a replica stores', () => {
     const { replica, key, session } = bench()
     replica.localStore.full = true
     assert.equal(await offerTo(session, key, new Offer(await entryOf(key, 'OBJECT', 'eve')), NEVER), false)
-    assert.deepEqual(await ask(session, { ask: 'find', key, claim: false }), { status: 'unknown', claimed: false })
+    assert.deepEqual(await ask(session, { ask: 'find', key, claim: false }), { status: 'miss', claimed: false })
   })
 })
 
@@ -152,8 +152,8 @@ suite('a replica refuses', () => {
     for (let at = 0; at <= CACHE_HELD_PER_PEER_BYTES / content.length; at += 1) {
       replies.push((await ask(mesh.open(EVE, replica.id), { ask: 'find', key, claim: false })).status)
     }
-    assert.deepEqual(new Set(replies.slice(0, -1)), new Set(['known']))
-    assert.equal(replies.at(-1), 'unknown')
+    assert.deepEqual(new Set(replies.slice(0, -1)), new Set(['hit']))
+    assert.equal(replies.at(-1), 'miss')
   })
 })
 
@@ -198,7 +198,7 @@ suite('a replica ends the session of a peer that', () => {
 suite('a claim', () => {
   test('is ended by nobody but its claimant', async () => {
     const { mesh, replica, key, session } = bench()
-    assert.deepEqual(await ask(session, { ask: 'find', key, claim: true }), { status: 'unknown', claimed: true })
+    assert.deepEqual(await ask(session, { ask: 'find', key, claim: true }), { status: 'miss', claimed: true })
     const other = mesh.open('x' as PeerId, replica.id)
     assert.deepEqual(await ask(other, { ask: 'end', key }), { status: 'ended' })
     assert.deepEqual(await ask(other, { ask: 'find', key, claim: true }), { status: 'running' })
@@ -206,17 +206,17 @@ suite('a claim', () => {
 
   test('is not made by a lookup that does not ask for one', async () => {
     const { replica, key, session } = bench()
-    assert.deepEqual(await ask(session, { ask: 'find', key, claim: false }), { status: 'unknown', claimed: false })
+    assert.deepEqual(await ask(session, { ask: 'find', key, claim: false }), { status: 'miss', claimed: false })
     assert.equal(replica.claims.claim(key, replica.id).kind, 'yours')
-    assert.deepEqual(await ask(session, { ask: 'find', key, claim: false }), { status: 'unknown', claimed: false })
+    assert.deepEqual(await ask(session, { ask: 'find', key, claim: false }), { status: 'miss', claimed: false })
   })
 
   test('is refused beyond a limit for each peer', async () => {
     const { replica, key, session } = bench()
     for (let number = 0; number < CACHE_CLAIMS_PER_PEER_MAX; number += 1) replica.claims.claim(keyOf(`${number}`), EVE)
-    assert.deepEqual(await ask(session, { ask: 'find', key, claim: true }), { status: 'unknown', claimed: false })
+    assert.deepEqual(await ask(session, { ask: 'find', key, claim: true }), { status: 'miss', claimed: false })
     replica.claims.end(keyOf('0'), EVE)
-    assert.deepEqual(await ask(session, { ask: 'find', key, claim: true }), { status: 'unknown', claimed: true })
+    assert.deepEqual(await ask(session, { ask: 'find', key, claim: true }), { status: 'miss', claimed: true })
   })
 
   test('is over when its result comes, from whomever', async () => {
@@ -226,6 +226,6 @@ suite('a claim', () => {
     assert.deepEqual(await ask(waiting, { ask: 'find', key, claim: true }), { status: 'running' })
     await offerTo(mesh.open('y' as PeerId, replica.id), key, new Offer(await entryOf(key, 'OBJECT', 'y')), NEVER)
     const frame = await waiting.read(CACHE_FRAME_MAX_BYTES)
-    assert.equal(decodeCacheReply(frame ?? new Uint8Array()).status, 'known')
+    assert.equal(decodeCacheReply(frame ?? new Uint8Array()).status, 'hit')
   })
 })

@@ -35,14 +35,23 @@ const JOB = {
   miss: 'first-time',
   phases: { totalMs: 12 },
 }
-const COUNTS = { byMiss: { 'first-time': 1 }, byCache: { local: 1 }, byPeer: { pi: 1 }, byReason: { 'no-peers': 1 } }
+const COUNTS = {
+  byMiss: { 'first-time': 1 },
+  byCache: { local: 1 },
+  byPeer: { pi: 1 },
+  savedCpuMs: {},
+  byClient: {},
+  cpuMsByClient: {},
+  ahead: {},
+  byReason: { 'no-peers': 1 },
+}
 const WORKERS = workerList({
   self: { id: 'me', announcement: announcementOf({ name: 'desk', failing: true }), latencyMs: undefined },
   peers: [],
   coordinator: undefined,
 })
 const CACHE = {
-  ...{ folder: '/cache', bytes: 1, maxBytes: 2, blobs: 1, results: 1, hits: 1, misses: 1 },
+  ...{ folder: '/cache', bytes: 1, maxBytes: 2, records: 0, blobs: 1, results: 1, hits: 1, misses: 1 },
   ...{ evicted: 0, dropped: 0, unwritten: 0, loaded: true },
 }
 

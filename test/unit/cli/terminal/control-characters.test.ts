@@ -22,7 +22,7 @@ const JOB = {
 }
 const BUILD = {
   ...{ id: 'b', command: HOSTILE, cwd: '/', startedAt: 0, endedAt: null, exitCode: null, compiles: 0, remote: 0 },
-  ...{ cached: 0, here: 0, costMs: 0, savedMs: null, expected: null },
+  ...{ cached: 0, here: 0, byPeer: {}, costMs: 0, savedMs: null, expected: null },
 }
 
 const OUTPUTS: Readonly<Record<string, () => string>> = {

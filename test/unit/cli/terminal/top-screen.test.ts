@@ -31,6 +31,7 @@ const ACTIVITY = [
         remote: 50,
         cached: 0,
         here: 0,
+        byPeer: {},
         costMs: 1,
         savedMs: null,
         expected: { compiles: 100, ms: 10_000 },

@@ -130,7 +130,7 @@ test('the headers of a private source that 0.8.0 has recorded may be anywhere be
   privateAmong('any.h')
   restart()
   const database = new DatabaseSync(at('sources.sqlite'))
-  database.exec('DROP TABLE private_directories; DROP TABLE public')
+  database.exec('DROP TABLE private_directories; DROP TABLE public; PRAGMA user_version = 1')
   database.prepare('INSERT INTO private VALUES (?)').run(at('own/own.c'))
   database.close()
   const headers = ['own/own.h', 'own/sub/common.h', 'owner.h']

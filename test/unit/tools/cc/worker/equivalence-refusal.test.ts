@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { decode } from 'cborg'
 import { sha256 } from '../../../../../src/base/data/digest.ts'
-import { decodeCompileReply, encodeCompileReply } from '../../../../../src/protocols/compile-codec.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { equivalentToolchainRefusal } from '../../../../../src/tools/cc/worker/equivalence-refusal.ts'
 
@@ -83,10 +81,4 @@ test('an equivalent clang refuses fast math, whose code depends on the target’
     equivalentToolchainRefusal(request, { family: 'clang' }, { files: FILES, folders: GCC }),
     'arguments-refused',
   )
-})
-
-test('a refusal for debug information travels with a code that older clients know', () => {
-  const frame = encodeCompileReply({ status: 'refused', code: 'inexact' })
-  assert.equal(decode(frame).code, 'too-large')
-  assert.deepEqual(decodeCompileReply(frame), { status: 'refused', code: 'inexact' })
 })
