@@ -285,7 +285,6 @@ function record(
     ...(place.at === 'cache' && hello.record && { notRepeated: hello.record.failures[0] ?? ('no-record' as const) }),
     ...(probe && { probe }),
     ...(planned.isLink && { link: true }),
-    ...(planned.runsResults && { runsResults: true }),
     ...(planned.hasSerialLto && { serialLto: true }),
     ...(reason && planned.kind === 'action' && planned.hintFor?.(reason) !== undefined && { needsOptIn: true }),
   }

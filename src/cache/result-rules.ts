@@ -1,5 +1,5 @@
 import { encode } from 'cborg'
-import { added, count, fields, list } from '../base/data/shape.ts'
+import { added, count, fields, list, text } from '../base/data/shape.ts'
 import { SavedState, type SavedStateComponents } from '../base/state/saved-state.ts'
 import type { NodeState } from '../inputs/node-state.ts'
 import { decodeAs } from '../protocols/cbor.ts'
@@ -22,7 +22,12 @@ export function ruleName(key: ActionKey): string {
 const KEY_RULES_MAX = 100_000
 const NO_FINGERPRINT = 0
 
-const isSaved = fields({ epoch: count, clearedAt: added(count), rules: list(isKeyRule, KEY_RULES_MAX) })
+const isSaved = fields({
+  epoch: count,
+  clearedAt: added(count),
+  rules: list(isKeyRule, KEY_RULES_MAX),
+  withheld: added(list(text, Number.POSITIVE_INFINITY)),
+})
 
 /**
  * Decides which results this node uses, stores and serves. Peers keep offering what it has thrown away, so it remembers:
@@ -42,6 +47,7 @@ export class ResultRules {
   /** Whether some producer's results are all refused. */
   #refusesProducer = false
   #onlyProducer: string | undefined
+  #withheld: Set<string> | undefined
   #epoch: number
   /** The epoch at which the cache was last cleared, or 0. */
   #clearedAt: number
@@ -50,12 +56,18 @@ export class ResultRules {
     const saved = decodeAs(isSaved, components.file.read())
     this.#clock = components.clock
     this.#epoch = saved?.epoch ?? 0
+    this.#withheld = saved?.withheld && new Set(saved.withheld)
     this.#nodeState = components.nodeState
     this.#clearedAt = saved?.clearedAt ?? 0
     this.#nodeState?.add(EVERY_RESULT, `cleared ${this.#clearedAt}`)
     for (const rule of saved?.rules ?? []) this.#add(rule)
     this.#saved = new SavedState(components, () =>
-      encode({ epoch: this.#epoch, clearedAt: this.#clearedAt, rules: [...this.#keys.values()] }),
+      encode({
+        epoch: this.#epoch,
+        clearedAt: this.#clearedAt,
+        rules: [...this.#keys.values()],
+        ...(this.#withheld && { withheld: [...this.#withheld] }),
+      }),
     )
   }
 
@@ -106,12 +118,15 @@ export class ResultRules {
 
   /** Whether some result for the key might be refused. */
   restricts(key: ActionKey): boolean {
-    return this.#onlyProducer !== undefined || this.#producers.size > 0 || this.hasRule(key)
+    const refusesSome = this.#onlyProducer !== undefined || this.#producers.size > 0 || Boolean(this.#withheld?.size)
+    return refusesSome || this.hasRule(key)
   }
 
   /** Changes whenever the results of another producer are refused. Empty if there is none. */
   distrusted(): string {
-    return [...this.#producers, ...(this.#onlyProducer ? [this.#onlyProducer] : [])].sort().join()
+    return [...this.#producers, ...(this.#withheld ?? []), ...(this.#onlyProducer ? [this.#onlyProducer] : [])]
+      .sort()
+      .join()
   }
 
   /** Whether a rule requires a result other than this one. */
@@ -164,6 +179,28 @@ export class ResultRules {
     this.#nodeState?.add(EVERY_RESULT, `only ${producer}`)
   }
 
+  /** The machines whose results are kept but not used, because they may be no members. Undefined if that was never decided. */
+  get withheld(): ReadonlySet<string> | undefined {
+    return this.#withheld
+  }
+
+  withhold(producers: Iterable<string>): void {
+    this.#withheld = new Set(producers)
+    this.#saved.changed()
+  }
+
+  /** Uses the results of a machine that has joined. */
+  release(producer: string): void {
+    if (this.#withheld?.delete(producer)) this.#saved.changed()
+  }
+
+  /** Whether a result is from such a machine. Early versions record only who stored it, so any worker may have compiled it. */
+  withholds(key: ActionKey, result: ActionResult): boolean {
+    if (!this.#withheld?.size) return false
+    const { producer: signer, origin } = result
+    return this.#withheld.has(signer) || (origin ? this.#withheld.has(origin.id) : !isEntry(key, result))
+  }
+
   /** Calls `listener` when many results may have become invalid at once. */
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener)
@@ -177,6 +214,7 @@ export class ResultRules {
 
   /** Whether a node's word is taken for anything at present. */
   trusts(node: string): boolean {
+    if (this.#withheld?.has(node)) return false
     return this.#onlyProducer === undefined && this.#producers.get(node) !== Number.POSITIVE_INFINITY
   }
 
@@ -184,6 +222,7 @@ export class ResultRules {
   allowsProducer(key: ActionKey, result: ActionResult): boolean {
     const { producer: signer, origin } = result
     const only = this.#onlyProducer
+    if (this.withholds(key, result)) return false
     if (only !== undefined) return signer === only && (origin?.id === only || (!origin && isEntry(key, result)))
     if (this.#producers.size === 0) return true
     const isValidFrom = (id: string) => epochOf(result) >= (this.#producers.get(id) ?? 0)
@@ -211,15 +250,21 @@ export class ResultRules {
 /** A peer cannot push this node's epoch so far that its notices become invalid. */
 const EPOCH_LEARNED_MAX = EPOCH_MAX / 2
 
-/** A view of `results` that has only what the rules allow. Others are removed when they are looked up. */
-export function allowedResults(results: ActionResults, rules: Pick<ResultRules, 'allows'>): ActionResults {
+/** A view of `results` that has only what the rules allow. Others are removed when they are looked up, unless they are only withheld. */
+export function allowedResults(
+  results: ActionResults,
+  rules: Pick<ResultRules, 'allows' | 'withholds'>,
+): ActionResults {
   const allowed = (key: ActionKey, result: ActionResult | undefined) => {
     if (result === undefined || rules.allows(key, result)) return result
     results.discard(key)
     return undefined
   }
   return {
-    find: (key) => allowed(key, results.find(key)),
+    find(key) {
+      const result = results.find(key)
+      return result && rules.withholds(key, result) ? undefined : allowed(key, result)
+    },
     discard: (key) => results.discard(key),
     store: async (key, result) => {
       if (!rules.allows(key, result)) return false

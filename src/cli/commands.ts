@@ -12,7 +12,7 @@ import { meshInvite } from './commands/mesh-invite.ts'
 import { meshJoin } from './commands/mesh-join.ts'
 import { meshKeyNew, meshKeyShow } from './commands/mesh-key.ts'
 import { meshKeyRotate } from './commands/mesh-key-rotate.ts'
-import { networkForget, networkList, networkTrust } from './commands/network.ts'
+import { network } from './commands/network.ts'
 import { nodeLogs } from './commands/node-logs.ts'
 import { nodeRestart } from './commands/node-restart.ts'
 import { nodeStart } from './commands/node-start.ts'
@@ -55,9 +55,7 @@ export const SECTIONS: CommandSections = {
     meshKeyRotate,
     peerBlock,
     peerUnblock,
-    networkList,
-    networkTrust,
-    networkForget,
+    network,
   ],
   'Keep a project private': [localOnlyOn, localOnlyOff, localOnlyStatus],
   'Set up this machine': [configSet, configGet, configUnset, configList, completionOf(() => COMMANDS), uninstall],

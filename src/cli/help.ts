@@ -12,7 +12,7 @@ type Row = readonly [term: string, text: string]
 /** The help of `hg` itself, which fits one screen. `manual` is the directory of the manual. */
 export function mainHelp(sections: CommandSections, name: string, manual: string): string {
   const first: readonly Row[] = [
-    ['hg node start', 'run this on every machine'],
+    ['hg node start', 'run this on every machine; the first shows a code for the others'],
     ['hg peers', 'check that they have found each other'],
     ['hgbuild make -j4', 'put `hgbuild` in front of your build command'],
     ['hg why', 'see what would make that build faster'],

@@ -45,13 +45,12 @@ export function planText({ recipients, excluded, offline }: RotationPlan, now: n
   return [
     rows.length === 0 ? 'only this machine gets the new key\n' : `the new key goes to:\n${textTable(rows)}`,
     excluded.length === 0 ? '' : `excluded: ${names(excluded)}\n`,
-    offline.length === 0 ? '' : `offline: ${names(offline)}\n`,
+    offline.length === 0 ? '' : `offline: ${names(offline.map(withVersion))}\n`,
   ].join('')
 }
 
 /** Why a machine has not got the key. */
 const MISSED: Readonly<Record<Exclude<Delivery['outcome'], 'accepted'> | 'offline', string>> = {
-  unsupported: 'its version is older than 0.4.0',
   'read-only': 'it cannot rewrite its key file; put the key from `hg mesh key show` there, and restart it',
   blocked: 'it has blocked this machine',
   changed: 'its key was being replaced by someone else',
@@ -66,11 +65,16 @@ export function reportText({ recipients, offline }: RotationPlan, deliveries: re
   const accepted = recipients.filter((member) => outcomeOf(member) === 'accepted')
   const rows = [...recipients, ...offline].flatMap((member) => {
     const outcome = outcomeOf(member)
+    if (member.version !== undefined) return [[`  ${member.name}`, `it runs ${member.version}; upgrade it first`]]
     return outcome === 'accepted' ? [] : [[`  ${member.name}`, MISSED[outcome]]]
   })
   const others = accepted.length === 0 ? '' : ` and on ${names(accepted)}`
   const need = `${counted(rows.length, 'machine still needs', 'machines still need')} an invitation:\n`
   return `replaced the mesh key on this machine${others}\n${rows.length === 0 ? '' : need + textTable(rows)}`
+}
+
+function withVersion(member: KnownMember): KnownMember {
+  return member.version === undefined ? member : { ...member, name: `${member.name} (runs ${member.version})` }
 }
 
 function names(members: readonly KnownMember[]): string {

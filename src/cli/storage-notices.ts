@@ -1,6 +1,5 @@
 import type { StorageProblem } from '../cache/remote/watched-bucket.ts'
 import type { StorageStatus } from '../status/storage-listing.ts'
-import type { Notice } from './network-notices.ts'
 import { causeOf, type Wording } from './storage-causes.ts'
 import { counted } from './terminal/wording.ts'
 
@@ -8,7 +7,7 @@ import { counted } from './terminal/wording.ts'
 export function storageNotices(
   { url, problems }: Pick<StorageStatus, 'url' | 'problems'>,
   withinMs: number,
-): readonly Notice[] {
+): readonly { readonly problem: string; readonly hint: string }[] {
   return problems
     .filter(({ agoMs }) => agoMs <= withinMs)
     .map(({ code, detail, isUpload }) => {

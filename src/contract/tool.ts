@@ -34,8 +34,6 @@ export interface Described {
   readonly isLink?: boolean
   /** Whether it links with clang's full LTO. */
   readonly hasSerialLto?: boolean
-  /** Whether builds with this tool run some of its results, so that whoever can store a result can run code here. */
-  readonly runsResults?: boolean
   /** Why its inputs could not be listed without running a preprocessor, as one of its tool's codes. */
   readonly noTree?: ReasonWithCause | undefined
   /** Why it has no cache key. */

@@ -24,11 +24,8 @@ import type { MeshActivity } from '../status/mesh-activity.ts'
 import { buildSummary, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
 import type { ToolClient } from '../tools/definition.ts'
 
-import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { AheadPart } from './make-ahead.ts'
 import type { Compilers } from './make-compilers.ts'
-import { networkAnswers } from './networks/network-answers.ts'
-import type { NetworkTrust } from './networks/network-trust.ts'
 
 /**
  * How long a report waits for unfinished calls: on a busy node a build may end before its last call is recorded.
@@ -60,9 +57,8 @@ export interface AnswersComponents {
     | Pick<Speculator, 'buildBegins' | 'buildEnded' | 'compilesLeft' | 'leftCoresIdle' | 'totals'>
     | undefined
   readonly tools?: Pick<ToolClient, 'buildBegins'> | undefined
-  readonly neighbours: Pick<Libp2pMesh, 'unreached' | 'look'>
-  /** Undefined with a mesh key. */
-  readonly trust?: NetworkTrust | undefined
+  /** Starts to look for nearby machines, so that the summary can name them. */
+  readonly lookAround: () => void
   readonly clock: Clock
   /** Milliseconds since 1970. */
   readonly now: () => number
@@ -88,8 +84,7 @@ export function answers({
   loadInterest,
   cache,
   toolchains,
-  neighbours,
-  trust,
+  lookAround,
   ahead,
   speculator,
   tools,
@@ -119,9 +114,6 @@ export function answers({
       },
     ],
     ['lost-peers', () => lost.missing()],
-    ['unreached-peers', () => neighbours.unreached()],
-    ['look-for-peers', () => neighbours.look()],
-    ...networkAnswers(trust),
     ['stats', report(() => stats(jobs.totals, ahead?.ahead.totals, speculator?.totals))],
     ['stats-since', report((args) => history.stats(text(args, 'day')))],
     [
@@ -153,6 +145,7 @@ export function answers({
         if (cwd !== '') ahead?.ahead.buildBegins(cwd)
         ahead?.ahead.keptLocal(texts(args, 'keptLocal'))
         tools?.buildBegins?.(args)
+        lookAround()
         loadInterest.renew() // Refreshes the peers' load before the first compile.
         return {}
       },

@@ -9,7 +9,6 @@ import { DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE } from '../base
 import { STORAGE_FLUSH_STOP_MS } from '../base/limits/storage-limits.ts'
 import { type StateFileName, stateFile } from '../base/state/state-files.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
-import { withoutCommandEntries } from '../cache/command-entry.ts'
 import { CompileCache } from '../cache/compile-cache.ts'
 import type { ActionKey } from '../cache/digest.ts'
 import { LocalEntries } from '../cache/gateway-store.ts'
@@ -44,21 +43,18 @@ import { bufferCollector } from './machine/buffer-garbage.ts'
 import { memoryBytes } from './machine/machine-memory.ts'
 import { ownBuffers } from './machine/spare-memory.ts'
 import { digestOfKey, makeDestinations } from './make-destinations.ts'
+import type { Membership } from './make-membership.ts'
 import type { NodeBasics } from './node-basics.ts'
+import { upgradeOpenMesh } from './open-mesh-upgrade.ts'
 
 /** The local store, which holds only what its rules allow. */
 export type RuledCache = Cache & { readonly rules: ResultRules }
 
 /** Opens the local store. */
-export async function openCache({
-  clock,
-  random,
-  log,
-  settings,
-  stateDirectory,
-  nodeState,
-  stops,
-}: NodeBasics): Promise<RuledCache> {
+export async function openCache(
+  { clock, random, log, settings, stateDirectory, nodeState, stops }: NodeBasics,
+  { storageKey }: Pick<Membership, 'storageKey'>,
+): Promise<RuledCache> {
   const init = { folder: join(stateDirectory, 'cache'), maxBytes: settings.cacheSize }
   const rules = new ResultRules({ clock, log, nodeState, file: stateFile(log, stateDirectory, RESULT_RULES_FILE) })
   stops.add(() => rules.flush())
@@ -66,6 +62,7 @@ export async function openCache({
   makeContentFolder(cache.blobs.folder)
   await cache.start()
   stops.add(() => cache.stop())
+  await upgradeOpenMesh({ log, cache, rules }, { stateDirectory, storageKey })
   return { ...cache, results: allowedResults(cache.results, rules), rules }
 }
 
@@ -80,7 +77,7 @@ export interface SharedCacheComponents {
   readonly mesh: Libp2pMesh
   readonly sessions: SessionPool
   readonly peers: PeerTable
-  readonly meshKey: Uint8Array | undefined
+  readonly membership: Pick<Membership, 'meshKey' | 'storageKey'>
   readonly isBuilding: () => boolean
   readonly freeCores: () => number
 }
@@ -96,7 +93,8 @@ export type SharedCache = ReturnType<typeof shareCache>
 /** Connects the local store to the mesh cache, as both server and client. */
 export function shareCache(basics: NodeBasics, components: SharedCacheComponents) {
   const { clock, log, settings, stateDirectory, stops } = basics
-  const { cache, mesh, sessions, peers, meshKey, isBuilding, freeCores } = components
+  const { cache, mesh, sessions, peers, membership, isBuilding, freeCores } = components
+  const { meshKey, storageKey } = membership
   const { self, signatures } = mesh
   const { rules } = cache
   const fileNamed = (name: StateFileName) => stateFile(log, stateDirectory, name)
@@ -109,16 +107,24 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const outbound = outboundStore(cache, isMarked)
   const producer = { id: self, name: settings.name }
   const signer = { clock, producer, signatures, rules }
-  const encodePack: StorageParts['encodePack'] = (pack) => encodePackEntry(signer, meshKey, pack)
-  const outside = openStorages(basics, { localStore: outbound, rules, self, meshKey, encodePack })
+  const encodePack: StorageParts['encodePack'] = (pack) => encodePackEntry(signer, storageKey, pack)
+  const outside = openStorages(basics, { localStore: outbound, rules, self, meshKey: storageKey, encodePack })
   const packs: SharedPacks = { signer }
   const own = (name: Sha256Hex) => packs.ofAgent?.forPeer(name)
-  const meshPacks =
-    meshKey && new MeshPacks({ ...signer, clock, log, mesh, sessions, meshKey, members, records: cache.records, own })
+  const meshPacks = new MeshPacks({
+    ...signer,
+    clock,
+    log,
+    mesh,
+    sessions,
+    meshKey,
+    members,
+    records: cache.records,
+    own,
+  })
   const exchanged = { clock, log, mesh, sessions, meshKey, members, signatures, rules }
-  const batches = meshKey && new ResultBatches({ ...exchanged, store: cache, isMarked })
-  const forPeers = meshKey === undefined ? withoutCommandEntries(outbound) : outbound
-  const parts = { clock, log, self, members, localStore: forPeers, claims, signatures, rules }
+  const batches = new ResultBatches({ ...exchanged, store: cache, isMarked })
+  const parts = { clock, log, self, members, localStore: outbound, claims, signatures, rules }
   const memory = new ResultMemory(
     { clock, collectGarbage: bufferCollector(ownBuffers) },
     { memoryBytes: memoryBytes() },
@@ -227,7 +233,6 @@ function openStorages(basics: NodeBasics, parts: StorageParts) {
     assert(place !== undefined, 'only a valid URL is chosen')
     const isWritable = mode === 'read-write'
     const open = () => openS3Bucket({ ...place, ...access, allowsAnonymous: !isWritable })
-    // Not the mesh's checks, which refuse strangers on an untrusted network: the user has chosen this bucket.
     return new RemoteCache(
       { ...parts, clock, log, open, isMarked, onSettled, lookupGraceMs, signatures: signatureChecks() },
       { isWritable },

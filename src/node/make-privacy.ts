@@ -1,4 +1,3 @@
-import { join } from 'node:path'
 import { systemMarkerFiles } from '../execution/privacy/marker.ts'
 import { listedMarkerFiles } from '../execution/privacy/marker-search.ts'
 import { OutputRecords } from '../execution/privacy/output-records.ts'
@@ -7,19 +6,18 @@ import { recordsIn } from '../execution/privacy/record-file.ts'
 import type { History } from '../status/history/history.ts'
 import { namedPaths } from '../tools/registry.ts'
 import type { SharedCache } from './make-cache.ts'
-import type { Inviter } from './make-inviter.ts'
+import type { Membership } from './make-membership.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { nodeSafety } from './node-safety.ts'
 
 /** Creates the part that decides what may leave this machine. `whyUnsafe` tells why nothing may. */
 export function makePrivacy(
-  { clock, log, settings, stateDirectory, settingsDirectory, reports, stops, table }: NodeBasics,
+  { clock, log, stateDirectory, reports, stops, table }: NodeBasics,
   { provenance, destinations, resultFolders }: Pick<SharedCache, 'provenance' | 'destinations' | 'resultFolders'>,
-  { meshKey }: Pick<Inviter, 'meshKey'>,
+  { meshKey, location }: Pick<Membership, 'meshKey' | 'location'>,
   history: Pick<History, 'build'>,
 ): { readonly privacy: Privacy; readonly whyUnsafe: () => string | undefined } {
-  const keyFile = settings.meshKey ?? join(settingsDirectory, 'mesh.key')
-  const whyUnsafe = nodeSafety(provenance.distrusted, { stateDirectory, keyFile, meshKey })
+  const whyUnsafe = nodeSafety(provenance.distrusted, { stateDirectory, meshKey, location })
   const outputs = new OutputRecords({
     clock,
     log,

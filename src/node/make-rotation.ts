@@ -1,13 +1,12 @@
-import { isIPv6 } from 'node:net'
 import { stateFile } from '../base/state/state-files.ts'
 import { ROTATE_PROTOCOL } from '../protocols/key-rotation.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import type { Provenance } from '../scheduler/peers/provenance.ts'
 import { isRotationOrder, type KnownMember } from '../status/rotation.ts'
 import type { UnreachedPeer } from '../status/unreached.ts'
-import { portOf } from './join-mesh.ts'
-import { hostOf } from './libp2p/discovery-addresses.ts'
+import { hostOf, hostPortOf } from './libp2p/discovery-addresses.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
+import type { Membership } from './make-membership.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { FirstMeetings } from './rotation/first-meetings.ts'
 import { keyStore, receiveKey, rotateKey } from './rotation/key-rotation.ts'
@@ -17,7 +16,7 @@ export interface RotationParts {
   readonly mesh: Libp2pMesh
   readonly peers: Pick<PeerTable, 'alive' | 'get' | 'subscribe'>
   readonly provenance: Pick<Provenance, 'names' | 'distrusted'>
-  readonly meshKey: Uint8Array | undefined
+  readonly membership: Pick<Membership, 'meshKey' | 'location'>
 }
 
 export interface Rotation extends Pick<RunningNode, 'rekeyed'> {
@@ -27,17 +26,17 @@ export interface Rotation extends Pick<RunningNode, 'rekeyed'> {
   readonly answers: readonly (readonly [string, (args: unknown) => unknown])[]
 }
 
-/** Lets the user and the other members replace the mesh key. A node without a key never accepts one this way. */
-export function makeRotation(basics: NodeBasics, { mesh, peers, provenance, meshKey }: RotationParts): Rotation {
-  const { clock, log, settings, stateDirectory, stops } = basics
+/** Lets the user and the other members replace the mesh key. */
+export function makeRotation(basics: NodeBasics, { mesh, peers, provenance, membership }: RotationParts): Rotation {
+  const { clock, log, stateDirectory, stops } = basics
   const { promise: rekeyed, resolve: restart } = Promise.withResolvers<readonly string[]>()
-  if (meshKey === undefined || settings.meshKey === undefined) return { rekeyed, neighbours: mesh, answers: [] }
+  const { meshKey, location } = membership
 
   const meetings = new FirstMeetings({ clock, log, file: stateFile(log, stateDirectory, 'first-meetings.cbor') })
   stops.add(() => meetings.flush())
   peers.subscribe({ joined: (id) => meetings.met({ id, name: peers.get(id)?.announcement.name ?? id }) })
   const isBlocked = (peer: string) => provenance.distrusted.isBlocked(peer)
-  const components = { ...basics, mesh, isBlocked, storeKey: keyStore(basics, { file: settings.meshKey, meshKey }) }
+  const components = { ...basics, mesh, isBlocked, storeKey: keyStore(basics, { file: location?.file ?? '', meshKey }) }
 
   mesh.handle(ROTATE_PROTOCOL, async (session, { remoteAddr }) => {
     const { peer } = session
@@ -47,12 +46,20 @@ export function makeRotation(basics: NodeBasics, { mesh, peers, provenance, mesh
     if (port === undefined) return
     const host = hostOf(remoteAddr.toString())
     log.warn('a member has rotated the mesh key', { name: provenance.names.get(peer), peer, host })
-    restart(findsAgain || port === 0 ? [] : [`${isIPv6(host) ? `[${host}]` : host}:${port}`])
+    restart(findsAgain || port === 0 ? [] : [hostPortOf(host, port)])
   })
 
   const members = (): readonly KnownMember[] => {
     const online = new Map<string, string>(peers.alive().map(({ id, announcement }) => [id, announcement.name]))
-    const names = new Map([...provenance.names.all().map(({ id, name }) => [id, name] as const), ...online])
+    // They have the key, but a rotation cannot reach them.
+    const otherVersions = new Map(
+      mesh.unreached().flatMap((peer) => (peer.reason === 'other-version' ? [[peer.id ?? '', peer]] : [])),
+    )
+    const names = new Map([
+      ...[...otherVersions].map(([id, { name, address }]) => [id, name ?? address] as const),
+      ...provenance.names.all().map(({ id, name }) => [id, name] as const),
+      ...online,
+    ])
     names.delete(mesh.self)
     return [...names].map(([id, name]) => {
       const first = meetings.get(id)
@@ -60,6 +67,7 @@ export function makeRotation(basics: NodeBasics, { mesh, peers, provenance, mesh
         id,
         name,
         ...(first && { first }),
+        version: otherVersions.get(id)?.version ?? undefined,
         online: online.has(id),
         blocked: isBlocked(id),
         excluded: first?.excluded === true,
@@ -68,9 +76,9 @@ export function makeRotation(basics: NodeBasics, { mesh, peers, provenance, mesh
   }
   const rotate = async (args: unknown) => {
     if (!isRotationOrder(args)) return undefined
-    const report = await rotateKey(components, args.members, portOf(mesh))
+    const report = await rotateKey(components, args.members, mesh.port())
     if (report.own !== 'accepted') return report
-    for (const id of args.excluded ?? []) meetings.exclude(id)
+    for (const id of args.excluded) meetings.exclude(id)
     restart([])
     return report
   }

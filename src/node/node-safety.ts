@@ -3,15 +3,15 @@ import { dirname, join } from 'node:path'
 import { statStamp } from '../base/files/file-stamp.ts'
 import { statWithExactInode } from '../base/files/inodes.ts'
 import type { DistrustedPeers } from '../scheduler/peers/distrusted-peers.ts'
+import { type KeyLocation, meshKeyFile } from './settings/key-location.ts'
 import { isPresent, misnamedFile } from './settings/misnamed-file.ts'
 import { decodeTextFile } from './settings/text-file.ts'
 
 export interface NodeSafetyInit {
   readonly stateDirectory: string
-  /** Where the next start would look for a mesh key. */
-  readonly keyFile: string
-  /** The key that the node runs with. */
-  readonly meshKey: Uint8Array | undefined
+  /** The key that the node runs with, and where it is from. */
+  readonly meshKey: Uint8Array
+  readonly location: KeyLocation | undefined
 }
 
 const RESTART = '`hg node restart`'
@@ -33,18 +33,19 @@ export const SAFETY_ADVICE = {
  */
 export function nodeSafety(
   distrusted: Pick<DistrustedPeers, 'isUnreadable'>,
-  { stateDirectory, keyFile, meshKey }: NodeSafetyInit,
+  { stateDirectory, meshKey, location }: NodeSafetyInit,
 ): () => string | undefined {
   const blockList = join(stateDirectory, 'distrusted-peers.cbor')
-  const isReplaced = meshKey === undefined ? undefined : keyWatch(keyFile, Buffer.from(meshKey).toString('hex'))
-  const misnamedKey = meshKey === undefined ? misnamedWatch(keyFile) : undefined
+  const isReplaced = location && keyWatch(location.file, Buffer.from(meshKey).toString('hex'))
+  // A key that the user supplies takes the place of an automatic one.
+  const supplied = location?.isAutomatic === false ? undefined : meshKeyFile(stateDirectory)
+  const misnamedKey = supplied === undefined ? undefined : misnamedWatch(supplied)
   return () => {
     if (distrusted.isUnreadable) {
       return SAFETY_ADVICE['block-list'](blockList)
     }
-    if (isReplaced?.()) return SAFETY_ADVICE['changed-key'](keyFile)
-    const lacksKey = meshKey === undefined && isPresent(keyFile)
-    if (lacksKey) return SAFETY_ADVICE['new-key']
+    if (location && isReplaced?.()) return SAFETY_ADVICE['changed-key'](location.file)
+    if (supplied !== undefined && isPresent(supplied)) return SAFETY_ADVICE['new-key']
     const misnamed = misnamedKey?.()
     return misnamed && SAFETY_ADVICE['misnamed-key'](misnamed)
   }

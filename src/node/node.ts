@@ -19,11 +19,12 @@ import { type KnownPeer, PeerTable } from '../scheduler/peers/peer-table.ts'
 import { RecentClients } from '../scheduler/peers/recent-clients.ts'
 import { lastCalls } from '../status/last-calls.ts'
 import { LostPeers } from '../status/lost-peers.ts'
+import { notJoined } from '../status/not-joined.ts'
 import { meshStatus, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
 import { LentSlots } from '../worker/lent-slots.ts'
 import { answers } from './answers.ts'
 import { gatheringOf } from './gathering.ts'
-import { joinMesh, portOf, startTrust } from './join-mesh.ts'
+import { joinMesh } from './join-mesh.ts'
 import { recordJoinTimes } from './join-times.ts'
 import { coreSpeed, cpuModel } from './machine/core-speed.ts'
 import { usableBytes } from './machine/load.ts'
@@ -37,12 +38,13 @@ import { answerPause, followAvailability, startAvailability } from './make-avail
 import { openCache, shareCache } from './make-cache.ts'
 import { makeCompilers } from './make-compilers.ts'
 import { shareActivity, startHistory } from './make-history.ts'
-import { makeInviter } from './make-inviter.ts'
+import { makeMembership } from './make-membership.ts'
 import { makePrivacy } from './make-privacy.ts'
 import { makeProcesses } from './make-processes.ts'
 import { noteSettings } from './make-repeats.ts'
 import { makeRotation } from './make-rotation.ts'
 import { makeWorker } from './make-worker.ts'
+import { neighbourAnswers } from './neighbour-answers.ts'
 import { makeBasics, type NodeBasics } from './node-basics.ts'
 import type { NodeEnding, NodeInit, RunningNode } from './running-node.ts'
 import { servePages } from './serve-pages.ts'
@@ -77,7 +79,7 @@ async function startParts(
     pageFolder,
     renewsIdentity,
     builds,
-    starter = 'program',
+    membership: membershipInit,
     answers: more = new Map(),
   }: NodeInit,
 ): Promise<RunningNode> {
@@ -112,15 +114,14 @@ async function startParts(
     isNeeded: () => isMeshInUse(loadInterest, peers),
     isGathering: () => isGathering(),
   })
-  const inviter = await makeInviter(basics)
-  const cache = await openCache(basics)
+  const membership = await makeMembership(basics, membershipInit)
+  const cache = await openCache(basics, membership)
   const runner = await createSandboxRunner(
     { clock, random, log },
     { helper: sandboxHelper, workFolder: join(stateDirectory, 'work'), contentFolder: cache.blobs.folder },
   )
   stops.add(() => runner.stop())
-  const trust = await startTrust(basics, starter)
-  const mesh = await joinMesh(basics, inviter, trust)
+  const mesh = await joinMesh(basics, membership)
   const isGathering = gatheringOf({ clock, mesh })
   const sessions = new SessionPool({ clock, mesh })
   stops.add(() => sessions.stop())
@@ -134,9 +135,9 @@ async function startParts(
   // Compiles for peers are not subtracted: local builds take priority.
   const freeCores = (): number => Math.round(cpu.cores - machine.loadByOthers) - localSlots.used
   const isBuilding = (): boolean => ahead?.builds.any === true
-  const shared = shareCache(basics, { cache, mesh, sessions, peers, meshKey: inviter.meshKey, isBuilding, freeCores })
-  const { privacy, whyUnsafe } = makePrivacy(basics, shared, inviter, history)
-  const rotation = makeRotation(basics, { mesh, peers, provenance: shared.provenance, meshKey: inviter.meshKey })
+  const shared = shareCache(basics, { cache, mesh, sessions, peers, membership, isBuilding, freeCores })
+  const { privacy, whyUnsafe } = makePrivacy(basics, shared, membership, history)
+  const rotation = makeRotation(basics, { mesh, peers, provenance: shared.provenance, membership })
   const self = { id: mesh.self, coordinatorRole: settings.coordinatorRole, startedAt, user: process.getuid?.() }
   const coLocated = new CoLocatedNodes({ peers, self, isHere: (peer) => mesh.isHere(peer) })
   const availability = startAvailability(basics, coLocated, sandboxHelper)
@@ -225,9 +226,8 @@ async function startParts(
     pid: process.pid,
     home: stateDirectory,
     startedAt,
-    port: portOf(mesh),
+    port: mesh.port(),
     httpHost: settings.httpHost,
-    meshOpen: settings.meshKey === undefined,
     mdns: settings.mdns,
     leavesWhenIdle: settings.idleExitMs > 0,
     sandboxMissing: runner.sandbox.kind === 'none' ? runner.sandbox.why : null,
@@ -238,7 +238,7 @@ async function startParts(
   })
 
   const activity = shareActivity(basics, { mesh, sessions, peers, jobs, history, recorder, privacy, nameOf })
-  const storage = storageAnswers(basics, { ...shared, cache, jobs, meshKey: inviter.meshKey })
+  const storage = storageAnswers(basics, { ...shared, cache, jobs, storageKey: membership.storageKey })
   const ending = Promise.withResolvers<NodeEnding>()
   const isUsable = (peer: KnownPeer) => !coLocated.has(peer) && !shared.provenance.distrusted.has(peer.id)
   const elsewhere: Pick<PeerTable, 'alive' | 'schedulable' | 'subscribe'> = {
@@ -305,8 +305,7 @@ async function startParts(
         nameOf,
         clock,
         now: () => clock.wallTime(),
-        neighbours: rotation.neighbours,
-        trust,
+        lookAround: () => void mesh.refresh(),
         stop: () => ending.resolve('done'),
         more: [
           ...more,
@@ -314,19 +313,17 @@ async function startParts(
           ...rotation.answers,
           ...storage,
           ['pause', (args) => answerPause(availability, args)],
-          ['invite', () => inviter.invite(portOf(mesh))],
+          ...neighbourAnswers(basics, { ...shared.provenance, ...rotation, mesh, membership, rules: cache.rules }),
         ],
       }),
   })
 
   let entriesUsedAt = clock.now()
-  const used = () => {
-    entriesUsedAt = clock.now()
-  }
   const workers = () => {
     loadInterest.renew()
     compilers.noteInterest()
-    return workerList(seen())
+    void mesh.refresh()
+    return [...workerList(seen()), ...notJoined(rotation.neighbours.unreached())]
   }
   const own = { '/status': () => meshStatus(facts(), seen()), '/workers': workers }
   httpPort = await servePages(basics, {
@@ -335,7 +332,9 @@ async function startParts(
     coordinator,
     own,
     entries: shared.entries,
-    used,
+    used: () => {
+      entriesUsedAt = clock.now()
+    },
     activity: activity.forPages,
     lost,
     metrics: {
@@ -369,7 +368,11 @@ async function startParts(
   stops.add(() => ending.resolve('done'))
   const endWhenIdle = (idleMs: number, how: NodeEnding) => {
     const idle = untilIdle(
-      { clock, busy, usedAt: () => Math.max(entriesUsedAt, repeatedAt(), inviter.issuedAt, ahead?.ahead.savedAt ?? 0) },
+      {
+        clock,
+        busy,
+        usedAt: () => Math.max(entriesUsedAt, repeatedAt(), membership.invitedAt, ahead?.ahead.savedAt ?? 0),
+      },
       idleMs,
       stopping.signal,
     )
@@ -381,11 +384,10 @@ async function startParts(
   return {
     id: mesh.self,
     name: settings.name,
-    port: portOf(mesh),
+    port: mesh.port(),
     httpPort,
-    meshKey: inviter.meshKey,
+    meshKey: membership.meshKey,
     status: () => nodeStatus(facts(), seen()),
-    networks: () => trust?.list(),
     idle: ending.promise,
     rekeyed: rotation.rekeyed,
     settingsChanged() {

@@ -1,8 +1,7 @@
 import type { BuildStarter } from '../agent/build-launcher.ts'
 import type { Logger } from '../base/log.ts'
-import type { NetworkStatus } from '../status/networks.ts'
 import type { NodeStatus } from '../status/snapshot.ts'
-import type { Starter } from './networks/network-trust.ts'
+import type { MembershipInit } from './make-membership.ts'
 
 export interface NodeInit {
   /** The state directory (identity, socket, logs). It exists already. */
@@ -22,8 +21,7 @@ export interface NodeInit {
   /** Whether the node may exit, to be restarted with a new identity, if another machine has the same identity. */
   readonly renewsIdentity: boolean
   readonly builds: BuildStarter
-  /** A start by the user trusts the current network. The default is `program`. */
-  readonly starter?: Starter
+  readonly membership: MembershipInit
   /** Handlers for local requests that concern the process around the node. */
   readonly answers?: ReadonlyMap<string, (args: unknown) => unknown>
 }
@@ -35,14 +33,12 @@ export type NodeEnding = 'done' | 'renewed'
 export interface RunningNode {
   readonly id: string
   readonly name: string
-  /** The bound mesh and HTTP ports. They differ from the configured ones if those were taken. */
+  /** The bound mesh and HTTP ports. They differ from the configured ones if those were taken. A node that stays off the network has the mesh port 0. */
   readonly port: number
   readonly httpPort: number
-  readonly meshKey: Uint8Array | undefined
+  readonly meshKey: Uint8Array
   /** The status that the node reports over its socket. */
   status(): NodeStatus
-  /** The current and trusted networks; undefined with a mesh key. */
-  networks(): readonly NetworkStatus[] | undefined
   /** Resolves when the node is asked to stop, or has been idle for the configured time. */
   readonly idle: Promise<NodeEnding>
   /** Resolves when a rotation has stored a new mesh key, with static peers to add. The node must then be restarted. */

@@ -23,7 +23,7 @@ export interface StorageAnswersParts
   > {
   readonly cache: RuledCache
   readonly jobs: Pick<JobLog, 'over'>
-  readonly meshKey: Uint8Array | undefined
+  readonly storageKey: Uint8Array | undefined
 }
 
 /** How long a query waits for its work before it reports the progress. Shorter than the request timeout of `hg`. */
@@ -52,7 +52,7 @@ export function storageAnswers(
     fitFor,
     packs,
     jobs,
-    meshKey,
+    storageKey,
   }: StorageAnswersParts,
 ): readonly (readonly [string, (args: unknown) => unknown])[] {
   const poll = <T>(work: Promise<T>) => withDeadline(clock, POLL_MS, undefined, () => work).catch(() => undefined)
@@ -124,7 +124,7 @@ export function storageAnswers(
       const parts = {
         cache,
         rules: cache.rules,
-        meshKey: hasOwnKey(request) ? Buffer.from(request.meshKey, 'hex') : meshKey,
+        meshKey: hasOwnKey(request) ? Buffer.from(request.meshKey, 'hex') : storageKey,
         signatures: signatureChecks(),
         markedKeys: () => resultFolders.markedKeys(),
         maxBytes: settings.cacheSize,

@@ -10,7 +10,7 @@ import type { MeshView } from './store.ts'
 const FILES_SHOWN = 3
 
 /** A table of the machines and their current work. Those that take none come first. */
-export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: MeshView }) {
+export function Machines({ mesh: { nodes, nearby, lost, activity } }: { readonly mesh: MeshView }) {
   const isUnusual = ({ self, failing, unavailable }: WorkerStatus) => Number(Boolean(self || failing || unavailable))
   const sorted = nodes.toSorted((a, b) => isUnusual(b) - isUnusual(a))
   return (
@@ -65,6 +65,15 @@ export function Machines({ mesh: { nodes, lost, activity } }: { readonly mesh: M
                 <Compilers toolchains={node.toolchains} />
               </td>
               <td class="side">{span(node.upMs)}</td>
+            </tr>
+          )),
+          ...nearby.map(({ id, name, hint }) => (
+            <tr key={id}>
+              <th scope="row">
+                {name}
+                <small>not joined</small>
+              </th>
+              <td colSpan={5}>{hint}</td>
             </tr>
           )),
         ]}

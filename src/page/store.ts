@@ -9,12 +9,14 @@ export interface MeshView {
   /** By the clock of the node that serves the page. */
   readonly now: number
   readonly nodes: readonly WorkerStatus[]
+  /** The machines that have not joined. */
+  readonly nearby: readonly WorkerStatus[]
   readonly lost: readonly LostPeer[]
   /** By the id of the client node. */
   readonly activity: ReadonlyMap<string, NodeActivity>
 }
 
-export const NOTHING_YET: MeshView = { now: 0, nodes: [], lost: [], activity: new Map() }
+export const NOTHING_YET: MeshView = { now: 0, nodes: [], nearby: [], lost: [], activity: new Map() }
 
 /** The most jobs kept per node: an hour of a large build. */
 const JOBS_MAX = 60_000
@@ -30,7 +32,7 @@ export function withNews(mesh: MeshView, { now, nodes, lost, activity }: LiveNew
     if (jobs.length > 0 || nodes.some((node) => node.id === id)) known.set(id, { ...old, running: [], jobs })
     else known.delete(id)
   }
-  return { now, nodes, lost, activity: known }
+  return { now, ...byMembership(nodes), lost, activity: known }
 }
 
 function merged(old: NodeActivity | undefined, news: NodeActivity): NodeActivity {
@@ -42,4 +44,8 @@ function merged(old: NodeActivity | undefined, news: NodeActivity): NodeActivity
 function recent(jobs: NodeActivity['jobs'], now: number): NodeActivity['jobs'] {
   const first = jobs.findIndex(({ startedAt }) => startedAt > now - ACTIVITY_SPAN_MS)
   return first === 0 && jobs.length <= JOBS_MAX ? jobs : jobs.slice(first < 0 ? jobs.length : first).slice(-JOBS_MAX)
+}
+
+export function byMembership(all: readonly WorkerStatus[]): Pick<MeshView, 'nodes' | 'nearby'> {
+  return { nodes: all.filter(({ joined }) => joined), nearby: all.filter(({ joined }) => !joined) }
 }

@@ -1,7 +1,7 @@
 import { isWorkerList } from '../status/snapshot.ts'
 import { useFetched } from './fetched.ts'
 import { Machines } from './machines.tsx'
-import { NOTHING_YET } from './store.ts'
+import { byMembership, NOTHING_YET } from './store.ts'
 
 /** What everybody but the node's user sees. */
 export function VisitorView() {
@@ -15,7 +15,7 @@ export function VisitorView() {
           <code>hybridgrid node status</code> prints.
         </p>
       </section>
-      {workers.is === 'there' && <Machines mesh={{ ...NOTHING_YET, nodes: workers.value }} />}
+      {workers.is === 'there' && <Machines mesh={{ ...NOTHING_YET, ...byMembership(workers.value) }} />}
     </>
   )
 }

@@ -50,7 +50,6 @@ const isSummary = fields({
     subject: text,
     compile: flag,
     link: added(flag),
-    runsResults: added(flag),
     place: fields({
       at: word('cache'),
       name: text,

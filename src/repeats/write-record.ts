@@ -92,7 +92,12 @@ export async function writeRecord(
   if (unfit !== undefined) return unfit
   const summary: HitSummary = {
     ...summaryOfPlan(call, planned),
-    job: { subject: planned.subject, compile: planned.isCompile, ...kindOf(planned), place: answer.place },
+    job: {
+      subject: planned.subject,
+      compile: planned.isCompile,
+      ...(planned.isLink && { link: true }),
+      place: answer.place,
+    },
     costMs,
     key: identity.key,
     results: usedResults(dependencies),
@@ -130,10 +135,6 @@ export function outcomeIfUnfit(
     return dependencies.wasInterrupted ? 'waited' : 'changed'
   const obstacle = dependencies.obstacle ?? pathsObstacle(dependencies, call.began.wallTime)
   return obstacle === undefined || obstacle === 'unsettled' ? obstacle : { obstacle }
-}
-
-function kindOf({ isLink, runsResults }: Planned) {
-  return { ...(isLink && { link: true }), ...(runsResults && { runsResults }) }
 }
 
 function summaryOfPlan(call: Call, { action, invocation, ahead, rememberedEnv }: Planned) {

@@ -9,10 +9,12 @@ const isKnownMember = fields({
   name: text,
   /** Its name and the wall time when this node first met it. A member can change neither. */
   first: added(fields({ name: text, at: number })),
+  /** Set if it is running, but with a version that this node cannot work with. */
+  version: added(text),
   online: flag,
   blocked: flag,
   /** An earlier rotation has left it out, and it has not joined since. */
-  excluded: added(flag),
+  excluded: flag,
 })
 export type KnownMember = Shaped<typeof isKnownMember>
 
@@ -20,9 +22,9 @@ export type KnownMember = Shaped<typeof isKnownMember>
 export const isKnownMembers = list(isKnownMember, MEMBERS_MAX)
 
 /** The ids of the members that are to get a new key, and of those that are left out on purpose. */
-export const isRotationOrder = fields({ members: list(text, MEMBERS_MAX), excluded: added(list(text, MEMBERS_MAX)) })
+export const isRotationOrder = fields({ members: list(text, MEMBERS_MAX), excluded: list(text, MEMBERS_MAX) })
 
-const isDelivery = fields({ id: text, outcome: word(...ROTATE_OUTCOMES, 'unsupported', 'unanswered') })
+const isDelivery = fields({ id: text, outcome: word(...ROTATE_OUTCOMES, 'unanswered') })
 export type Delivery = Shaped<typeof isDelivery>
 
 /** `own` is the outcome on the rotating node. Unless that is `accepted`, nothing was sent. */

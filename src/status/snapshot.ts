@@ -11,11 +11,14 @@ import { isLostList } from './lost-listing.ts'
 /** How a peer was found: by mDNS, at an address given with `--peer`, or because it connected to this node. */
 export type FoundBy = 'mdns' | 'address' | 'member' | 'inbound'
 
-/** One node of the mesh, as the answering node sees it. `/workers` and `hg peers` are lists of these. */
+/** One node of the mesh or near it, as the answering node sees it. `/workers` and `hg peers` are lists of these. */
 export const isWorkerStatus = fields({
   name: text,
   version: text,
   id: text,
+  /** False for a machine that is heard on the network but is no member. `hint` then says how it can join. */
+  joined: flag,
+  hint: added(text),
   arch: text,
   os: text,
   /** Compiles that it can run at once, is running, and has queued. */
@@ -53,8 +56,8 @@ export const isWorkerStatus = fields({
 })
 export type WorkerStatus = Shaped<typeof isWorkerStatus>
 
-/** All nodes of the mesh, including the answering node. */
-export const isWorkerList = list(isWorkerStatus, PEERS_MAX + 1)
+/** All nodes of the mesh, including the answering node, and then any that have not joined. */
+export const isWorkerList = list(isWorkerStatus, 2 * PEERS_MAX + 1)
 
 /** What `hg node status` shows of the node on this machine. It includes the fields of `isFrozenStatus`. */
 export const isNodeStatus = fields({
@@ -72,7 +75,7 @@ export const isNodeStatus = fields({
   slots: number,
   running: number,
   queued: number,
-  /** Whether nodes can join without a mesh key. */
+  /** Always false. Scripts may check it. */
   meshOpen: flag,
   mdns: flag,
   /** Why compiles for peers are not sandboxed; null if they are. */
@@ -134,8 +137,6 @@ export const isBuildSummary = fields({
   leftCoresIdle: added(flag),
   /** The parts of `localReasons` whose cause is counted apart. */
   localCauses: added(counts),
-  /** Whether the build runs programs that may come from the cache. */
-  runsResults: added(flag),
   /** Whether a compile stayed local only because the setting `compatible` is off. */
   needsOptIn: added(flag),
   /** The advice for a compile that missed because of its directories. */
@@ -161,7 +162,6 @@ export type NodeFacts = Pick<
   | 'startedAt'
   | 'port'
   | 'httpHost'
-  | 'meshOpen'
   | 'mdns'
   | 'sandboxMissing'
   | 'leavesWhenIdle'
@@ -194,6 +194,7 @@ export function workerList({ self, peers, coordinator }: SeenMesh): readonly Wor
     name: node.announcement.name,
     version: node.announcement.version,
     id: node.id,
+    joined: true,
     arch: node.announcement.arch,
     os: node.announcement.os,
     slots: node.announcement.slots,
@@ -224,6 +225,7 @@ export function nodeStatus(facts: NodeFacts, mesh: SeenMesh): NodeStatus {
   const { name, slots, running, queued, httpPort, unavailable } = mesh.self.announcement
   return {
     ...facts,
+    meshOpen: false,
     name,
     slots,
     running,
@@ -260,7 +262,6 @@ export interface BuildTotals {
   readonly startedEarly?: number
   readonly serialLtoMs?: number
   readonly compilesByCause?: ReadonlyMap<CountedCause, number>
-  readonly runsResults?: boolean
   readonly needsOptIn?: boolean
   readonly sharing?: SharingAdvice
   readonly probes: number
@@ -301,7 +302,6 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     ...(unsplit && { unsplit }),
     ...(serialLtoMs !== undefined && { serialLtoMs }),
     ...(totals.startedEarly && { startedEarly: totals.startedEarly }),
-    ...(totals.runsResults && { runsResults: true }),
     ...(totals.compilesByCause?.size && { localCauses: Object.fromEntries(totals.compilesByCause) }),
     ...(totals.sharing && { sharing: totals.sharing }),
     ...(needsOptIn && { needsOptIn }),

@@ -1,4 +1,4 @@
-import { fields, list, nullable, type Shaped, text } from '../base/data/shape.ts'
+import { added, fields, list, nullable, type Shaped, text } from '../base/data/shape.ts'
 import { PEERS_MAX } from '../base/limits/limits.ts'
 
 /** Why a discovered or static peer is not connected. */
@@ -11,16 +11,12 @@ export type UnreachedReason =
   | 'local-network-denied'
   /** It accepts the connection, but does not complete the handshake. */
   | 'no-answer'
-  /** It completes the handshake and then hangs up, as a node without a key does on a network that it does not trust. */
-  | 'refused'
   | 'other-version'
   /** For a static peer, the two causes cannot be distinguished. */
   | 'other-key-or-version'
   | 'other-key'
   /** Its state directory is a copy of this node's. */
   | 'same-identity'
-  /** It is neither a known peer nor on a trusted network. */
-  | 'untrusted-network'
 
 /** A reason about this node itself: it can dial peers, but they cannot connect to it. */
 export const KEPT_OUT = 'kept-out'
@@ -29,9 +25,12 @@ export const KEPT_OUT = 'kept-out'
 export const DEAF = 'deaf'
 
 /** A node that was discovered, or given with `--peer`, but is not connected. */
-const isUnreachedPeer = fields({
-  /** An `UnreachedReason`, `KEPT_OUT`, `DEAF`, or one of a later version. */
+export const isUnreachedPeer = fields({
+  /** An `UnreachedReason`, `KEPT_OUT` or `DEAF`. */
   reason: text,
+  /** The id and the state of the invitation code that it advertises. */
+  id: added(text),
+  code: added(text),
   /** Null if not advertised. */
   name: nullable(text),
   version: nullable(text),

@@ -7,6 +7,7 @@ import { agentAddress } from '../../src/base/launcher/agent-address.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { startNode } from '../../src/node/node.ts'
 import { resolveSettings } from '../../src/node/settings/settings.ts'
+import { PLAIN_MEMBERSHIP } from '../lab/plain-membership.ts'
 import { STARTS_NO_BUILDS } from '../lab/starts-no-builds.ts'
 import { undo } from './undo.ts'
 
@@ -25,7 +26,12 @@ test('a node that cannot serve its pages leaves no socket and no work behind, an
       pageFolder: '/nowhere',
       version: '0.0.0',
     }
-    return startNode(settings, { ...init, renewsIdentity: false, builds: STARTS_NO_BUILDS })
+    return startNode(settings, {
+      ...init,
+      renewsIdentity: false,
+      builds: STARTS_NO_BUILDS,
+      membership: PLAIN_MEMBERSHIP,
+    })
   }
   await assert.rejects(start('192.0.2.1'), /not an address of this machine/)
   assert.equal(existsSync(agentAddress(home)), false)

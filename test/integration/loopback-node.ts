@@ -1,8 +1,9 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isNodeStatus, type NodeStatus } from '../../src/status/snapshot.ts'
 import { type Running, startCommand } from '../lab/command.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
+import { makeMember } from '../lab/mesh-member.ts'
 import { askNode, nodesReady } from '../lab/nodes.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 
@@ -37,7 +38,7 @@ export async function startLoopbackNode(
   { others = [], flags = [], prefix = [], meshKey, bin = BIN, runMaxMs = RUN_MAX_MS }: LoopbackNodeInit = {},
 ): Promise<LoopbackNode> {
   const home = join(folder, name)
-  mkdirSync(home)
+  makeMember(home)
   bringKnownCompilers(home)
   if (meshKey !== undefined) writeFileSync(join(home, 'mesh.key'), meshKey, { mode: 0o600 })
   const env = { ...machineEnvironment(), HG_HOME: home, HG_PORT: '0', HG_HTTP_PORT: '0', HG_MDNS: 'off' }

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type CommandOptions, type CommandResult, mustRun, type Running, startCommand } from './command.ts'
 import type { CpuGroup } from './cpu-group.ts'
+import { makeMember } from './mesh-member.ts'
 import { type Network, processesIn, type Site } from './network.ts'
 import { RUNNER_ENVIRONMENT } from './runner-environment.ts'
 import type { SlowCores } from './slow-cores.ts'
@@ -75,7 +75,7 @@ shift 2
 for members in $groups; do echo $$ >"$members"; done
 exec nsenter --target "$keeper" --net --mount --uts sh -c 'cd "$1" && shift && exec "$@"' sh "$PWD" "$@"`
 
-/** One machine of a lab: its own network, host name, folder and share of the CPU; compilers and programs are shared. */
+/** One machine of a lab: its own network, host name, folder and share of the CPU; compilers, programs and the mesh key are shared. */
 export class Host {
   readonly name: string
   readonly folder: string
@@ -92,7 +92,7 @@ export class Host {
     this.name = init.name
     this.folder = init.folder
     this.home = init.system?.home ?? join(init.folder, 'home')
-    mkdirSync(this.home, { recursive: true })
+    makeMember(this.home)
   }
 
   /** Whether it has a share of the CPU of its own. */
@@ -205,6 +205,7 @@ export class Host {
   async limitHome(bytes: number): Promise<void> {
     this.powerOff() // It would not see what is mounted from now on.
     await mustRun(['mount', '-t', 'tmpfs', '-o', `size=${bytes}`, 'home', this.home])
+    makeMember(this.home)
   }
 
   #boot(): string {

@@ -86,7 +86,6 @@ export class RoutedMesh {
         dial: ([first = ''], _peer, signal) => dial(first, signal),
         dialStatic: (at, _reportAs, signal) => dial(at, signal),
         resolve: () => Promise.reject(new Error('this network has no names')),
-        resolved: () => undefined,
         unresolved: () => undefined,
       },
       this.#limits,

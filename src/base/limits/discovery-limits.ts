@@ -31,3 +31,6 @@ export const STATIC_WAIT_MAX_MS = 1_200_000
 export const PEER_REMEMBERED_MS = 30 * 86_400_000
 /** How exactly they record when it was seen, so that not every sighting writes a file. */
 export const PEER_SEEN_PRECISION_MS = 86_400_000
+
+/** How long to wait for the answers to an mDNS query, which are sent within 120 ms. */
+export const ANSWERS_MS = 300

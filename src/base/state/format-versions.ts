@@ -13,6 +13,7 @@ export const FORMAT_VERSIONS = {
   'mesh key': 1,
   // Unmarked, so a later format needs another name: shell assignments, and empty files of which only the times count.
   'service.env': 1,
+  'auto-mesh.key.shared': 1,
   'cache/imports': 1,
   // Unmarked. Content that a version does not understand is replaced.
   'http.token': 1,
@@ -31,6 +32,8 @@ export const FORMAT_VERSIONS = {
   'sampling.cbor': 1,
   'scanner-checks.cbor': 1,
   'unsent-uploads.cbor': 1,
+  'mesh-news.cbor': 1,
+  // Written up to 0.9.0, and read once after the upgrade.
   'networks.json': 1,
   'shipped-toolchains': 2,
   // A field named `version`. Also raise it when the inputs to a toolchain's identity change.
@@ -51,8 +54,6 @@ export const FORMAT_VERSIONS = {
   'cache/records': RECORD_FORMAT,
   // Part of each command's name, so no version reads another's records and results.
   'cached commands': 1,
-  // Only its name counts.
-  'cached-code-notice': 1,
   // Only its time counts.
   'node-silent': 1,
 } as const

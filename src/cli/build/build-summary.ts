@@ -1,12 +1,10 @@
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { ifThere } from '../../base/files/if-there.ts'
 import { NODE_STOPPED } from '../../base/launcher/launcher-constants.ts'
 import { commandCounts } from '../../status/command-listing.ts'
 import { currentAdvice } from '../../status/current-advice.ts'
 import { isJobList, JOBS_LISTED_MAX } from '../../status/job-listing.ts'
+import { isNotJoined } from '../../status/not-joined.ts'
 import { countedReason, splitByCause } from '../../status/reasons.ts'
-import { type BuildSummary, isBuildSummary, isNodeStatus } from '../../status/snapshot.ts'
+import { type BuildSummary, isBuildSummary } from '../../status/snapshot.ts'
 import { isUnreachedList } from '../../status/unreached.ts'
 import { type BuildChecks, isBuildChecks } from '../../status/verification.ts'
 import type { AskAgent } from '../agent-client.ts'
@@ -15,7 +13,7 @@ import { seenLibraryLine } from '../cc/preloaded-library.ts'
 import { thinLtoLines } from '../cc/thin-lto-hint.ts'
 import { faultyNotice } from '../faulty-notice.ts'
 import { lostDuringBuild } from '../lost-notices.ts'
-import { askNetworks, noticeLine, untrustedNotice } from '../network-notices.ts'
+import { meshNews } from '../mesh-news.ts'
 import { shippingLines } from '../shipping-hints.ts'
 import { counted, elapsed } from '../terminal/wording.ts'
 import { allCoresLines } from './all-cores-hint.ts'
@@ -116,9 +114,9 @@ export async function printSummary(
       `${counted(counts.compatible, 'object')} from compatible compilers: valid, but not byte-equal to a local build`,
     )
   for (const peer of counts?.lost ?? []) report(lostDuringBuild(peer))
-  const untrusted = counts?.compiles ? untrustedNotice((await askNetworks(ask, 'networks-if-away')) ?? []) : undefined
-  const missed = untrusted ? noticeLine(untrusted) : counts && (await missedPeers(ask, counts))
+  const missed = counts && (await missedPeers(ask, counts))
   if (missed !== undefined) report(missed)
+  for (const line of counts === undefined ? [] : await meshNews(ask)) report(line)
   const shipping = counts === undefined ? [] : await shippingLines(ask, counts.localReasons)
   // Sending the compiler keeps the objects byte-equal, so that advice comes first.
   const hints =
@@ -126,7 +124,6 @@ export async function printSummary(
   for (const line of [...hints, ...(await thinLtoLines(ask, counts ?? {}, ms))]) report(line)
   for (const line of await allCoresLines(ask, counts ?? {})) report(line)
   for (const line of counts === undefined ? [] : await checkResults(ask, build)) report(line)
-  for (const line of await cachedCodeLines(ask, counts ?? {})) report(line)
   return counts
 }
 
@@ -144,30 +141,12 @@ async function whyBypassed(
   return missedCompiles({ ...searched, linked })
 }
 
-/** Warns, once for each state directory, that a build in a mesh without a key runs what the cache gives it. */
-async function cachedCodeLines(
-  ask: AskAgent,
-  { runsResults }: Pick<BuildSummary, 'runsResults'>,
-): Promise<readonly string[]> {
-  const node = runsResults ? await ask('status', isNodeStatus).catch(() => undefined) : undefined
-  if (!node?.meshOpen) return []
-  const isFirst = ifThere(() => writeFileSync(join(node.home, 'cached-code-notice'), '', { flag: 'wx' }) ?? true)
-  if (!isFirst) return []
-  return [
-    'this mesh has no key, so any machine that joins it can run code here through a cached Rust macro or build script; ' +
-      SUMMARY_ADVICE['set-key'],
-  ]
-}
-
-/**
- * A hint for a build that found no peers although nearby nodes failed to join. Nodes with another mesh key are ignored.
- */
+/** A hint for a build that found no peers although members are nearby. */
 export async function missedPeers(ask: AskAgent, { localReasons }: BuildSummary): Promise<string | undefined> {
   if ((localReasons['no-peers'] ?? 0) === 0) return undefined
   const unreached = await ask('unreached-peers', isUnreachedList).catch(() => undefined)
-  const [first] = (unreached ?? []).filter(({ reason }) => reason !== 'other-key')
+  const [first] = (unreached ?? []).filter((peer) => !isNotJoined(peer))
   if (first?.reason === 'not-there') return first.problem
-  if (first?.reason === 'refused') return `${first.problem}; ${first.hint}`
   return first && `${first.name ?? first.address} cannot join the mesh: ${SUMMARY_ADVICE['see-peers']}`
 }
 

@@ -13,10 +13,9 @@ import { markedBuildVariables } from '../../execution/privacy/marker.ts'
 import { namedDestinations } from '../../execution/privacy/named-destinations.ts'
 import { decodeAs } from '../../protocols/cbor.ts'
 import { isNodeFit } from '../../status/node-fit.ts'
-import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
+import { isNodeStatus } from '../../status/snapshot.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
 import { commandName, naming } from '../command-name.ts'
-import { askNetworks, openMeshLine } from '../network-notices.ts'
 import { isOtherTree } from '../wrappers/cmake-launcher.ts'
 import { buildBeginning } from './build-beginning.ts'
 import { finishStorage } from './build-storage.ts'
@@ -73,7 +72,6 @@ interface ServedBuild {
   readonly env: Readonly<Record<string, string>>
   readonly elapsedMs: number
   readonly catchesPaths: boolean
-  readonly status: NodeStatus | undefined
   readonly request: { readonly argv: readonly string[]; readonly env: readonly string[] }
 }
 
@@ -159,7 +157,7 @@ export class KnownBuilds implements BuildStarter {
     const argv = await withNinjaJobs({ words, env, cwd }, async () => status?.meshSlots)
     const request = { argv, env: [...changes, ...assignments(markedBuildVariables(cwd)), `HG_BUILD=${build}`] }
     const catchesPaths = isOtherTree === undefined
-    await this.#supervise(launcher, ask, { build, words, env, elapsedMs: 0, catchesPaths, status, request })
+    await this.#supervise(launcher, ask, { build, words, env, elapsedMs: 0, catchesPaths, request })
     this.#noteCall(entry, { args, cwd, env: given, started: argv })
   }
 
@@ -174,14 +172,13 @@ export class KnownBuilds implements BuildStarter {
       env,
       elapsedMs: Number(elapsed) || 0,
       catchesPaths: env[PRELOAD_VARIABLE] !== undefined,
-      status: await ask('status', isNodeStatus),
       request: { argv: words, env: [] },
     })
   }
 
   async #supervise(launcher: BuildLauncher, ask: AskAgent, served: ServedBuild): Promise<void> {
     const { clock } = this.#components
-    const { build, words, env, elapsedMs, catchesPaths, status, request } = served
+    const { build, words, env, elapsedMs, catchesPaths, request } = served
     const { cwd } = launcher.hello
     const begun = clock.now() - elapsedMs
     const begunAt = clock.wallTime() - elapsedMs
@@ -189,8 +186,6 @@ export class KnownBuilds implements BuildStarter {
     const isQuiet = env['HG_QUIET'] !== undefined
     await ask('build-begins', isAnything, beginning)
     const report = reporter(launcher, env)
-    const networks = status?.meshOpen && !isQuiet ? await askNetworks(ask, 'network-news') : undefined
-    if (networks !== undefined) report(openMeshLine(networks))
     let exitCode: number | null = null
     try {
       const work = () => launcher.run({ ...request, maxBytes: 0, stdout: 'inherit', stderr: 'inherit' })

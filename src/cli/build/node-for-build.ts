@@ -1,6 +1,5 @@
 import { type NamedDestinations, namedDestinations, namedKey } from '../../execution/privacy/named-destinations.ts'
 import { isNodeFit } from '../../status/node-fit.ts'
-import type { NodeStatus } from '../../status/snapshot.ts'
 import { isAnything } from '../agent-client.ts'
 import type { DetachComponents } from '../nodes/detach.ts'
 import { type EnsuredNode, type EnsureNodeInit, ensureNode } from '../nodes/ensure-node.ts'
@@ -24,7 +23,7 @@ export async function nodeForBuild(components: DetachComponents, init: BuildInit
     if (fit === undefined || (fit.hasKey && fit.hasPeers)) return node
     const { pid, running, queued } = node.status
     const isIdle = fit.isReplaceable && !node.startedByUs && running + queued === 0
-    if (!mayReplace || !isIdle || !(await wouldStart(node.status, init)))
+    if (!mayReplace || !isIdle || !(await wouldStart(init)))
       return { ...node, unfit: fit.hasKey ? undefined : whyOtherMesh(named) }
     await ask('stop', isAnything, { pid }).catch(() => undefined) // The next round finds out.
     await hasEnded(clock, pid)
@@ -38,13 +37,13 @@ function whyOtherMesh({ meshKey }: NamedDestinations): string {
   return `the node runs with another mesh key than ${meshKey.file}; run \`hg node stop\`, or give this build its own HG_HOME`
 }
 
-/** Whether a node would start with this build's settings. No build may start an open one after one with a key. */
-async function wouldStart({ meshOpen }: NodeStatus, init: BuildInit): Promise<boolean> {
+/** Whether a node would start with this build's settings. */
+async function wouldStart(init: BuildInit): Promise<boolean> {
   const { nodeSettings } = await import('../nodes/node-settings.ts') // Most builds need not load the parser.
   const { readMeshKey } = await import('../../node/settings/mesh-key.ts')
   try {
     const { meshKey } = await nodeSettings({}, init)
-    if (meshKey === undefined) return meshOpen
+    if (meshKey === undefined) return true
     return namedKey(meshKey, init.cwd).digest !== undefined && (await readMeshKey(meshKey)).length > 0
   } catch {
     return false // The build stays local, and says so.

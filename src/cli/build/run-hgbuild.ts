@@ -16,7 +16,6 @@ import { MADE_BY_PEERS } from '../../toolchain/targets.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
 import { HG_COMMANDS } from '../equivalents.ts'
 import { CommandError, EXIT, printError } from '../exit-codes.ts'
-import { askNetworks, openMeshLine } from '../network-notices.ts'
 import type { EnsuredNode } from '../nodes/ensure-node.ts'
 import { otherVersionNotice } from '../nodes/other-version.ts'
 import type { Terminal } from '../terminal/terminal.ts'
@@ -156,19 +155,13 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
       `node ${node.status.name}, ${counted(node.status.peers, 'other machine')}, ${counted(node.status.meshSlots, 'slot')} in the mesh`,
     )
   }
-  const unsafe =
-    node.kind === 'running' ? await unsafeNode(node.status, { ...init, env, unfit: node.unfit }) : undefined
+  const unsafe = node.kind === 'running' ? unsafeNode(node.status, { ...init, env, unfit: node.unfit }) : undefined
   if (unsafe !== undefined) {
     env = { ...env, HG_REMOTE: 'off' }
     report(`compiling locally because ${unsafe}`)
   }
   const invalid = whyInvalid({ url: env.HG_CACHE_REMOTE || undefined, mode: env.HG_CACHE_REMOTE_MODE || undefined })
   if (invalid !== undefined) report(`using no storage because ${invalid}`)
-  const isOpen = node.kind === 'running' && node.status.meshOpen && unsafe === undefined
-  // The node hands this out once, so a silent call must not ask for it.
-  const showsNotices = isOpen && printsMessages({ ...init, env }, call.command)
-  const networks = showsNotices ? await askNetworks(components.ask, 'network-news') : undefined
-  if (networks !== undefined) report(openMeshLine(networks))
   const notice = node.kind === 'none' ? undefined : otherVersionNotice(node.status, init)
   if (notice !== undefined) report(notice)
   if (call.elsewhere !== undefined && isCompilerName(call.command[0] ?? '')) {

@@ -11,6 +11,5 @@ export const SUMMARY_ADVICE = {
   'all-cores': '`hgbuild --all-cores` would start the next ones on the idle cores',
   'thin-lto':
     'compiling and linking with `-flto=thin` would use all cores, though the program’s size and speed may change',
-  'set-key': '`hg mesh invite` sets a key up',
   'see-peers': '`hg peers` shows why',
 } as const

@@ -1,37 +1,36 @@
-import { networkInterfaces } from 'node:os'
-import { fields, number, text } from '../../base/data/shape.ts'
+import { isInvitation } from '../../status/invitation.ts'
+import { isAnything } from '../agent-client.ts'
 import type { Command } from '../command.ts'
 import { EXIT, noNode } from '../exit-codes.ts'
-import { closableNode } from '../nodes/close-mesh.ts'
-import { counted } from '../terminal/wording.ts'
-
-const isInvitation = fields({ code: text, validMs: number })
+import { joinCommand, TRUST_NOTICE, WITHIN } from '../nodes/invitation-notices.ts'
+import { joinableNode } from '../nodes/joinable-node.ts'
 
 export const meshInvite: Command = {
   words: ['mesh', 'invite'],
-  summary: 'close the mesh, and print a code that lets one machine join it',
+  summary: 'print a code that lets machines join this mesh for ten minutes',
   notes:
-    'If this machine has no mesh key, one is created and the node restarts with it.\n' +
-    'The code ends with the node, which has to run until the other machine has joined.',
-  flags: [],
-  run: async (_call, context) => {
-    const node = await closableNode(context)
-    const { mdns, port } = await node.close({})
+    'Members can read each other’s sources. The code ends with the node, which has to run until the others have joined.',
+  flags: [
+    {
+      name: 'trust-network',
+      shape: 'switch',
+      usage: '--trust-network',
+      help: 'print no code, but admit every machine on this network that runs `hg node start --trust-network`',
+    },
+  ],
+  run: async ({ flags }, context) => {
+    const { terminal } = context
+    const node = await joinableNode(context)
+    const status = await node.connect({})
+    if (flags['trust-network'] === true) {
+      if ((await node.ask('trust-network', isAnything, 'established')) === undefined) throw noNode()
+      terminal.err(`${TRUST_NOTICE}\n`)
+      return EXIT.ok
+    }
     const invitation = await node.ask('invite', isInvitation)
     if (invitation === undefined) throw noNode()
-    const { code, validMs } = invitation
-    const peer = mdns ? '' : ` --peer ${onlyAddress() ?? 'THIS-MACHINE'}:${port}`
-    context.terminal.out(`${code}\n`)
-    context.terminal.err(
-      `on one other machine, within ${counted(validMs / 60_000, 'minute')}, run \`hg mesh join ${code}${peer}\`\n`,
-    )
+    terminal.out(`${invitation.code}\n`)
+    terminal.err(`to add machines ${WITHIN}, run \`${joinCommand(invitation.code, status)}\` there\n`)
     return EXIT.ok
   },
-}
-
-/** This machine's IPv4 address, if it has exactly one. */
-function onlyAddress(): string | undefined {
-  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? [])
-  const external = all.filter(({ family, internal }) => family === 'IPv4' && !internal)
-  return external.length === 1 ? external[0]?.address : undefined
 }

@@ -5,7 +5,7 @@ import { isNodeStatus } from '../../status/snapshot.ts'
 import { type AgentError, isSilence } from '../agent-client.ts'
 import type { Command, Context } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'
-import { closableNode, untilRestarted } from '../nodes/close-mesh.ts'
+import { joinableNode, untilRestarted } from '../nodes/joinable-node.ts'
 import { planRotation, planText, reportText } from '../rotation-plan.ts'
 
 export const meshKeyRotate: Command = {
@@ -25,10 +25,11 @@ export const meshKeyRotate: Command = {
   ],
   run: async ({ flags }, context) => {
     const { terminal, clock } = context
-    const { ask, file } = await closableNode(context)
+    const { ask, file } = await joinableNode(context)
     const status = await ask('status', isNodeStatus)
     if (status === undefined) throw noNode()
-    if (status.meshOpen) throw new CommandError(EXIT.failed, 'this mesh has no key', 'close it with `hg mesh invite`')
+    if (status.port === 0)
+      throw new CommandError(EXIT.failed, 'no other machine has the key', 'add one with `hg mesh invite`')
     const members = await ask('known-members', isKnownMembers)
     if (members === undefined) throw noNode()
     const plan = planRotation(members, Array.isArray(flags.except) ? flags.except : [])

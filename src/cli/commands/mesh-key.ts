@@ -1,15 +1,16 @@
 import { dirname } from 'node:path'
-import { newMeshKey, readMeshKey } from '../../node/settings/mesh-key.ts'
+import { keyLocation, loadMeshKey, meshKeyFile } from '../../node/settings/key-location.ts'
+import { newMeshKey } from '../../node/settings/mesh-key.ts'
 import type { Command } from '../command.ts'
 import { EXIT } from '../exit-codes.ts'
 import { asDirectoryOwner } from '../nodes/directory-owner.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'
-import { meshKeyFile } from '../nodes/settings-files.ts'
 
 export const meshKeyNew: Command = {
   words: ['mesh', 'key', 'new'],
-  summary: 'create a key; only machines that have it can join',
-  notes: 'Copy the file to the same location on every machine, then restart each node. Anyone who has it can join.',
+  summary: 'create a key to copy to other machines, such as CI runners',
+  notes:
+    'Copy the file to the same location on every machine, then restart each node. Anyone who has it can join. Archives and buckets then demand it too.',
   flags: [],
   run: async (_call, context) => {
     const file = (await nodeSettings({}, context)).meshKey ?? meshKeyFile(context.stateDirectory)
@@ -25,8 +26,9 @@ export const meshKeyShow: Command = {
   summary: 'print the key; keep it secret',
   flags: [],
   run: async (_call, context) => {
-    const file = (await nodeSettings({}, context)).meshKey ?? meshKeyFile(context.stateDirectory)
-    const key = await readMeshKey(file)
+    const location = keyLocation(context.stateDirectory, await nodeSettings({}, context))
+    const load = () => loadMeshKey(context.random, location)
+    const key = await (location.isAutomatic ? asDirectoryOwner(dirname(location.file), load) : load())
     context.terminal.out(`${Buffer.from(key).toString('hex')}\n`)
     return EXIT.ok
   },

@@ -1,18 +1,19 @@
 import { newerDirectoryFormat, refuseNewerFormat } from '../../node/settings/stored-formats.ts'
-import type { Command } from '../command.ts'
+import type { NodeStatus } from '../../status/snapshot.ts'
+import type { Command, Context } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
-import { askNetworks } from '../network-notices.ts'
 import { startDetached } from '../nodes/detach.ts'
+import { leaveStarter } from '../nodes/leave-starter.ts'
 import { nodeBanner } from '../nodes/node-banner.ts'
 import { nodeSettings, SETTING_FLAGS, settingsWarnings } from '../nodes/node-settings.ts'
 import { withToken } from '../nodes/page-link.ts'
-import { leaveStarter, ownOrigin, starterOf } from '../nodes/starter.ts'
 
 export const nodeStart: Command = {
   words: ['node', 'start'],
-  summary: 'join the mesh and offer this machine’s cores',
+  summary: 'start this machine’s node, and offer its cores to the mesh',
   notes:
-    'Every option can also be set in config.toml in the state directory (`hg config set slots 4`) or in the ' +
+    'At a terminal, a new machine asks for the code of a nearby one that invites, or else prints a code for the next machines.\n' +
+    'Every other option can also be set in config.toml in the state directory (`hg config set slots 4`) or in the ' +
     'environment (HG_SLOTS=4, HG_MDNS=off). The command line overrides the environment, which overrides the file.\n' +
     'HG_HOME sets the state directory. To run several nodes on one machine, give each its own.',
   flags: [
@@ -21,6 +22,12 @@ export const nodeStart: Command = {
       shape: 'switch',
       usage: '--detach',
       help: 'run in the background; returns once the node is ready',
+    },
+    {
+      name: 'trust-network',
+      shape: 'switch',
+      usage: '--trust-network',
+      help: 'for ten minutes, form a mesh without a code with the other new machines on this network that use this option',
     },
     { name: 'background', shape: 'switch', usage: '--background', help: 'used internally by --detach', hidden: true },
     { name: 'by-hand', shape: 'switch', usage: '--by-hand', help: 'used internally by --detach', hidden: true },
@@ -33,13 +40,19 @@ export const nodeStart: Command = {
     for (const { problem, hint } of settingsWarnings(settings, context.stateDirectory)) {
       context.terminal.err(`warning: ${problem}\n  hint: ${hint}\n`)
     }
-    const { refuseSecond, runNode } = await import('../nodes/start-node.ts')
+    const { makeRoom, refuseSecond, runNode } = await import('../nodes/start-node.ts')
     if (flags.background === true) leaveStarter(context.stateDirectory)
-    const starter = starterOf(flags, ownOrigin(context.env))
-    if (flags.detach !== true) return runNode(settings, context, starter, { flags, words })
+    const isDetached = flags.detach === true
+    const greet = async (greeted: Context, status: NodeStatus) => {
+      const { findMembers } = await import('../nodes/first-start.ts')
+      await findMembers(greeted, { status, isDetached, trustsNetwork: flags['trust-network'] === true })
+    }
+    const isTyped = flags.background !== true && flags.restarted !== true
+    if (isTyped) await makeRoom(context)
+    if (!isDetached) return runNode(settings, context, { flags, words }, isTyped ? greet : undefined)
     await refuseSecond(context)
     const { terminal, interrupted } = context
-    const passedOn = [...words.filter((word) => word !== '--detach'), ...(starter === 'user' ? ['--by-hand'] : [])]
+    const passedOn = [...words.filter((word) => word !== '--detach'), '--by-hand']
     const waiting = (pid: number) =>
       terminal.err(`waiting for the node (process ${pid}) to become ready; \`hg node logs\` shows its progress\n`)
     const status = await startDetached(context, { ...context, flags: passedOn, waiting }, interrupted).catch(
@@ -52,7 +65,8 @@ export const nodeStart: Command = {
         )
       },
     )
-    terminal.err(nodeBanner(withToken(status), settings, await askNetworks(context.ask)))
+    terminal.err(nodeBanner(withToken(status), settings))
+    await greet(context, status)
     return EXIT.ok
   },
 }

@@ -42,12 +42,9 @@ export function statusTable(status: NodeStatus, now: number, paint: Paint = PLAI
       'slots',
       `${unavailableLabel(status) ?? status.slots}${until}${shared}, ${status.running} running, ${status.queued} waiting`,
     ],
-    [
-      'mesh',
-      `${counted(status.peers + 1, 'node')}, ${counted(status.meshSlots, 'slot')}; ${status.meshOpen ? 'open to the local network' : 'closed by a key'}`,
-    ],
+    ['mesh', `${counted(status.peers + 1, 'node')}, ${counted(status.meshSlots, 'slot')}`],
     ['coordinator', status.coordinator === null ? 'none' : status.coordinator.name],
-    ['port', String(status.port)],
+    ['port', status.port === 0 ? 'none, until this machine invites or joins others' : String(status.port)],
     ['status pages', status.httpPort === 0 ? 'none' : `${status.httpHost} port ${status.httpPort}`],
     ['sandbox', status.sandboxMissing ?? 'yes'],
     ...(status.failing

@@ -4,6 +4,7 @@ import { printable, printableLines } from '../../base/data/printable.ts'
 import { GATHERING_MAX_MS } from '../../base/limits/idle-limits.ts'
 import { type DistrustStatus, isDistrustList } from '../../status/distrust-listing.ts'
 import { unavailableLabel } from '../../status/machine-jobs.ts'
+import { notJoined } from '../../status/not-joined.ts'
 import { isWorkerList, type WorkerStatus } from '../../status/snapshot.ts'
 import { isUnreachedList, type UnreachedPeer } from '../../status/unreached.ts'
 import { identifyCompilers, isAnything } from '../agent-client.ts'
@@ -11,7 +12,6 @@ import { type Command, JSON_FLAG } from '../command.ts'
 import { EXIT, noNode } from '../exit-codes.ts'
 import { peerArgument } from '../faulty-notice.ts'
 import { askLost, lostNotice } from '../lost-notices.ts'
-import { askNetworks, untrustedNotice } from '../network-notices.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { type TableCell, textTable } from '../terminal/text-table.ts'
 import { textWidth } from '../terminal/text-width.ts'
@@ -24,7 +24,7 @@ const CLEAR = '\u001b[2J\u001b[H'
 
 export const peers: Command = {
   words: ['peers'],
-  summary: 'list the machines of the mesh',
+  summary: 'list the machines of the mesh, and those nearby that have not joined',
   flags: [
     JSON_FLAG,
     { name: 'watch', shape: 'switch', usage: '--watch', help: 'keep updating until you press Ctrl-C' },
@@ -32,22 +32,15 @@ export const peers: Command = {
   run: async ({ flags }, { ask, clock, env, terminal, interrupted }) => {
     const paint = paintFor(terminal.columns, env)
     const show = async () => {
-      const workers = await ask('peers', isWorkerList)
-      if (workers === undefined) throw noNode()
-      const unreached = (await ask('unreached-peers', isUnreachedList).catch(() => undefined)) ?? []
+      const members = await ask('peers', isWorkerList)
+      if (members === undefined) throw noNode()
+      const unreached = (await ask('nearby-peers', isUnreachedList).catch(() => undefined)) ?? []
+      const workers = [...members, ...notJoined(unreached)]
       const distrusted = (await ask('distrusted-peers', isDistrustList).catch(() => undefined)) ?? []
-      const untrusted = untrustedNotice((await askNetworks(ask)) ?? [])
       const lost = await askLost(ask)
-      if (flags.json === true) return `${JSON.stringify({ peers: workers, unreached, distrusted, untrusted, lost })}\n`
-      // One notice stands for all the strangers on the network.
-      const notices = untrusted
-        ? [
-            { ...untrusted, reason: 'untrusted-network' },
-            ...unreached.filter(({ reason }) => reason !== 'untrusted-network'),
-          ]
-        : unreached
+      if (flags.json === true) return `${JSON.stringify({ peers: workers, unreached, distrusted, lost })}\n`
       const losses = lost.map((peer) => ({ ...lostNotice(peer, clock.wallTime()), reason: 'lost' }))
-      return `${peersTable(workers, terminal.columns, paint)}${distrustedLines(distrusted, paint)}${unreachedLines([...losses, ...notices], { alone: workers.length === 1 }, paint)}`
+      return `${peersTable(workers, terminal.columns, paint)}${distrustedLines(distrusted, paint)}${unreachedLines([...losses, ...unreached], paint)}`
     }
     const clears = flags.watch === true && flags.json !== true && terminal.columns !== undefined
     if (flags.watch !== true) {
@@ -78,15 +71,17 @@ function distrustedLines(distrusted: readonly DistrustStatus[], paint: Paint): s
     .join('')
 }
 
-/** Lists the nodes that are lost or could not join. Nodes with another mesh key are shown only if this node is alone. */
+/** Lists the nodes that are lost or have not joined. An office may have many of the latter, so those with one hint share it. */
 function unreachedLines(
   unreached: readonly Pick<UnreachedPeer, 'reason' | 'problem' | 'hint'>[],
-  { alone }: { readonly alone: boolean },
-  paint: Paint = PLAIN,
+  paint: Paint,
 ): string {
-  return unreached
-    .filter(({ reason }) => alone || reason !== 'other-key')
-    .map(({ problem, hint }) => `\n${paint.warn(problem)}\n  hint: ${printableLines(hint)}\n`)
+  const groups = Map.groupBy(unreached, (peer) => (peer.reason === 'other-key' ? peer.hint : peer))
+  return [...groups.values()]
+    .map(
+      (peers) =>
+        `\n${peers.map(({ problem }) => `${paint.warn(problem)}\n`).join('')}  hint: ${printableLines(peers[0]?.hint ?? '')}\n`,
+    )
     .join('')
 }
 
@@ -100,7 +95,8 @@ export function peersTable(
   paint: Paint = PLAIN,
 ): string {
   const own = workers.find(({ self }) => self)?.toolchains ?? []
-  const compilers = workers.map(({ toolchains, fetchedPercent, upMs }) => {
+  const compilers = workers.map(({ joined, toolchains, fetchedPercent, upMs }) => {
+    if (!joined) return '-'
     const fetching = typeof fetchedPercent === 'number' ? [`fetching one (${fetchedPercent}%)`] : []
     return (
       [...describeToolchains(toolchains, own), ...fetching].join(', ') ||
@@ -127,6 +123,7 @@ const HEAD = ['NAME', 'VERSION', 'ARCH', 'OS', 'SLOTS', 'LOAD', 'LATENCY', 'ROLE
 /** A peer's row, without the compilers column. */
 function rowOf(worker: WorkerStatus, paint: Paint): readonly TableCell[] {
   const { name, version, arch, os, slots, running, failing, load, latencyMs, role, self } = worker
+  if (!worker.joined) return [name, version || '-', '-', '-', '-', '-', '-', { text: 'not joined', paint: paint.warn }]
   return [
     { text: `${name}${self ? ' *' : ''}`, paint: paint.strong },
     version,

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs'
 import { namesFile, type StorageEnvironment, storageEnvironment } from '../../cache/remote/storage-environment.ts'
+import { keyLocation } from '../../node/settings/key-location.ts'
 import { type Command, type Context, type Flag, JSON_FLAG } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
-import { OPEN_MESH_RISK } from '../network-notices.ts'
 import { otherOwner } from '../nodes/directory-owner.ts'
+import { aloneNotice } from '../nodes/invitation-notices.ts'
 import { nodeSettings, SETTING_FLAGS } from '../nodes/node-settings.ts'
 import { closedToOthers, nodeProgram } from '../service/node-program.ts'
 import { localServicePlan, registerService, removeService, serviceState, startService } from '../service/service.ts'
@@ -17,8 +18,6 @@ const SYSTEM_FLAG: Flag = {
   usage: '--system',
   help: 'use a system-wide service instead of a per-user one; needs root',
 }
-
-const OPEN_MESH = `on the network where the node first starts, any machine ${OPEN_MESH_RISK}\n`
 
 export const serviceInstall: Command = {
   words: ['service', 'install'],
@@ -54,7 +53,8 @@ export const serviceInstall: Command = {
     await startService(plan, context)
     terminal.err(`the node starts with the machine from now on (${plan.file})\n${plan.notice ?? ''}`)
     if (secrets !== undefined) terminal.err(keptStorageNotice(secrets, plan.variablesFile))
-    if (meshKey === undefined) terminal.err(OPEN_MESH)
+    const { hasMembers } = keyLocation(plan.variables.HG_HOME ?? context.stateDirectory, { meshKey })
+    if (!hasMembers) terminal.err(aloneNotice(scope === 'system' ? 'sudo hg' : 'hg'))
     return EXIT.ok
   },
 }

@@ -73,10 +73,7 @@ async function versionLines({
   env,
 }: Pick<Context, 'ask' | 'stateDirectory' | 'env'>): Promise<readonly string[]> {
   const node = await ask('status', isNodeStatus).then(
-    (status) =>
-      status === undefined
-        ? 'none'
-        : `version ${status.version}, mDNS ${status.mdns ? 'on' : 'off'}, ${status.meshOpen ? 'open mesh' : 'with a mesh key'}`,
+    (status) => (status === undefined ? 'none' : `version ${status.version}, mDNS ${status.mdns ? 'on' : 'off'}`),
     messageOf,
   )
   return [

@@ -24,7 +24,6 @@ import { checkScanner } from '../cc/scanner-check.ts'
 import { hgPrograms, programsNamed } from '../command-name.ts'
 import { currentFolder } from '../current-folder.ts'
 import { faultyNotice } from '../faulty-notice.ts'
-import { askNetworks, namesOf, untrustedNotice } from '../network-notices.ts'
 import { settingsWarnings } from '../nodes/node-settings.ts'
 import { isFrozenStatus, isUsable, otherVersionNotice } from '../nodes/other-version.ts'
 import { launcherFile, nativeRemedy, packageFolder, packageVersion } from '../package-folder.ts'
@@ -55,7 +54,6 @@ export const CHECKS: readonly Check[] = [
   { name: 'saved files', run: checkWatches },
   { name: 'ports', run: checkPorts },
   { name: 'multicast', run: checkMulticast },
-  { name: 'network', run: checkNetwork },
   { name: 'peers', run: checkPeers },
   { name: 'toolchains', run: checkShipping },
   { name: 'remote compiles', run: checkPeerFailures },
@@ -162,6 +160,8 @@ async function checkMemory({ ask }: CheckContext): Promise<Diagnosis> {
 
 async function checkPorts({ ask, settings }: CheckContext): Promise<Diagnosis> {
   const status = await ask('status', isFrozenStatus).catch(() => undefined)
+  if (status?.port === 0)
+    return ok(`the node uses ${status.httpPort} for its web page, and none for other nodes until it has members`)
   if (status !== undefined)
     return ok(`the node uses ${status.port} for other nodes and ${status.httpPort} for its web page`)
   const taken = [
@@ -228,17 +228,6 @@ async function checkCommand({ env }: Pick<CheckContext, 'env'>): Promise<readonl
   const found = `hg is another program (${other}), so type \`hybridgrid\` instead`
   if (programsNamed('hybridgrid', env).length > 0) return [{ verdict: 'ok', found }]
   return [{ verdict: 'warn', found, todo: DOCTOR_ADVICE['add-to-path'](join(env.HG_PACKAGE || packageFolder, 'bin')) }]
-}
-
-/** Reports whether an open mesh is open on the current network. */
-async function checkNetwork({ ask }: CheckContext): Promise<readonly Diagnosis[]> {
-  const networks = (await askNetworks(ask)) ?? []
-  const notice = untrustedNotice(networks)
-  const open = namesOf(networks.filter(({ current, trusted }) => current && trusted))
-  return [
-    ...(open === '' ? [] : [{ verdict: 'ok', found: `the mesh is open to every machine in ${open}` } as const]),
-    ...(notice === undefined ? [] : [{ verdict: 'warn', found: notice.problem, todo: notice.hint } as const]),
-  ]
 }
 
 /** Reports the compiles that failed on a peer and then succeeded locally. */

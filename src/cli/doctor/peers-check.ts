@@ -1,5 +1,5 @@
 import { systemClock } from '../../base/clock.ts'
-import { isContainer } from '../../node/networks/system-networks.ts'
+import { hasContainerNetwork } from '../../base/system/in-container.ts'
 import { isWorkerList } from '../../status/snapshot.ts'
 import { isUnreachedList } from '../../status/unreached.ts'
 import { askLost, lostNotice } from '../lost-notices.ts'
@@ -21,7 +21,7 @@ export async function checkPeers({ ask, settings }: CheckContext): Promise<reado
   })
   if (others > 0) return [{ verdict: 'ok', found: `${counted(others, 'other node')} in the mesh` }, ...troubles]
   if (troubles.length > 0) return troubles
-  const withMdns = isContainer() ? DOCTOR_ADVICE['peer-of-container'] : DOCTOR_ADVICE['allow-mdns']
+  const withMdns = hasContainerNetwork() ? DOCTOR_ADVICE['peer-of-container'] : DOCTOR_ADVICE['allow-mdns']
   return [
     {
       verdict: 'ok',

@@ -1,26 +1,33 @@
 import { dirname } from 'node:path'
-import { added, fields, flag, nullable, type Shaped, text } from '../../base/data/shape.ts'
+import { added, both, fields, flag, list, nullable, type Shaped, text } from '../../base/data/shape.ts'
 import { HybridgridError } from '../../base/errors.ts'
+import { STATIC_PEERS_MAX } from '../../base/limits/limits.ts'
 import type { Random } from '../../base/random.ts'
-import { isHexKey, newMeshKey, readMeshKey, replaceMeshKey, storeMeshKey } from '../../node/settings/mesh-key.ts'
-import { isPresent } from '../../node/settings/misnamed-file.ts'
+import {
+  isKeyLocation,
+  type KeyLocation,
+  keyLocation,
+  loadMeshKey,
+  storeSharedKey,
+} from '../../node/settings/key-location.ts'
+import { isHexKey } from '../../node/settings/mesh-key.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 import { asDirectoryOwner } from './directory-owner.ts'
-import { meshKeyFile } from './settings-files.ts'
 
-/** A request to close the mesh. Without `key`, the machine's own key is used, or a new one if it has none. */
+/** A request to put a node on the network: with another machine's `key`, or else with its own. */
 export const isKeyChange = fields({
-  key: added(isHexKey),
-  /** Whether `key` may replace the machine's own. */
+  key: added(fields({ meshKey: isHexKey, isAutomatic: flag })),
+  /** Whether the machine may leave a mesh that has members. */
   replaces: added(flag),
   /** A static peer to add until the node's process ends: `HOST:PORT`. */
   peer: added(text),
 })
 export type KeyChange = Shaped<typeof isKeyChange>
 
-/** Where a node's mesh key belongs, and whether the node has one, in that file or in memory. */
-export const isKeyLocation = fields({ file: text, hasKey: flag })
-export type KeyLocation = Shaped<typeof isKeyLocation>
+/** A node's name, where its key is, and where it looks for members. */
+export const isMeshSetup = both(isKeyLocation, fields({ name: text, mdns: flag, peers: list(text, STATIC_PEERS_MAX) }))
+export type MeshSetup = Shaped<typeof isMeshSetup>
 
 /** A node's answer to a `KeyChange`. */
 export const isKeyChangeAnswer = fields({ restarts: flag, problem: nullable(text) })
@@ -30,58 +37,68 @@ export interface KeyChangeComponents {
   readonly stateDirectory: string
 }
 
-export function keyLocation(stateDirectory: string, { meshKey }: Pick<Settings, 'meshKey'>): KeyLocation {
-  const file = meshKey ?? meshKeyFile(stateDirectory)
-  return { file, hasKey: isPresent(file) }
+/** Throws `CommandError` if joining would make this machine leave other members without the user's consent. */
+export function refuseLeaving({ file, isAutomatic, hasMembers }: KeyLocation, { replaces }: KeyChange): void {
+  if (!hasMembers || replaces) return
+  const problem = isAutomatic ? 'is already in a mesh with other machines' : `already has a mesh key (${file})`
+  throw new CommandError(EXIT.failed, `this machine ${problem}`, 'add --replace to leave its present mesh')
 }
 
-/** Writes the key file if the change calls for it, and returns the key that it then holds. */
-export async function applyKeyChange(
+/** Writes the key file if the change calls for it, and returns the key that the machine then has. */
+export function applyKeyChange(
   components: KeyChangeComponents,
   settings: Pick<Settings, 'meshKey'>,
-  { key, replaces }: KeyChange,
+  change: KeyChange,
 ): Promise<Uint8Array> {
-  const { file, hasKey } = keyLocation(components.stateDirectory, settings)
-  if (key !== undefined) {
-    await asDirectoryOwner(dirname(file), () => (replaces ? replaceMeshKey : storeMeshKey)(components, file, key))
-  } else if (!hasKey && settings.meshKey === undefined) {
-    // A configured key that is missing is an error below: a new one would split the mesh.
-    await asDirectoryOwner(dirname(file), () => newMeshKey(components, file))
-  }
-  return readMeshKey(file)
+  const locate = () => keyLocation(components.stateDirectory, settings)
+  return asDirectoryOwner(dirname(locate().file), async () => {
+    if (change.key !== undefined) {
+      refuseLeaving(locate(), change) // A machine may have joined this one meanwhile.
+      await storeSharedKey(components, locate(), change.key)
+    }
+    return loadMeshKey(components.random, locate())
+  })
 }
 
 export interface KeyAnswersComponents extends KeyChangeComponents {
   readonly settings: () => Settings
   /** The key that the node runs with. */
   readonly meshKey: () => Uint8Array | undefined
+  /** Restarts the node on the network. */
   readonly restart: (settings: Settings) => void
 }
 
-/**
- * A running node's handlers for `hg mesh invite` and `hg mesh join`. The node writes the key itself, because only it
- * knows its flags, and a system service's files must belong to the service's user.
- */
-export function keyAnswers(components: KeyAnswersComponents): ReadonlyMap<string, (args: unknown) => unknown> {
+/** Changes a running node's key, and returns whether it restarts. It writes the key itself, because only it knows its flags. */
+export async function changeKey(components: KeyAnswersComponents, change: KeyChange): Promise<boolean> {
   const { stateDirectory, settings, meshKey, restart } = components
-  const locate = (): KeyLocation => {
-    const { file, hasKey } = keyLocation(stateDirectory, settings())
-    return { file, hasKey: hasKey || meshKey() !== undefined }
+  const key = await applyKeyChange(components, settings(), change)
+  const peers = [...new Set([...settings().peers, ...(change.peer === undefined ? [] : [change.peer])])]
+  const { file, isAutomatic } = keyLocation(stateDirectory, settings())
+  const changed = { ...settings(), meshKey: isAutomatic ? undefined : file, peers }
+  const isSameKey = Buffer.from(key).equals(meshKey() ?? Buffer.alloc(0)) && changed.meshKey === settings().meshKey
+  if (isSameKey && peers.length === settings().peers.length) return false
+  restart(changed)
+  return true
+}
+
+/** A running node's handlers for `hg mesh invite` and `hg mesh join`. */
+export function keyAnswers(components: KeyAnswersComponents): ReadonlyMap<string, (args: unknown) => unknown> {
+  const setup = (): MeshSetup => {
+    const { name, meshKey, mdns, peers } = components.settings()
+    const location = keyLocation(components.stateDirectory, { meshKey })
+    // A supplied key may exist only in memory by now.
+    return { ...location, hasMembers: location.hasMembers || meshKey !== undefined, name, mdns, peers }
   }
-  const close = async (change: KeyChange): Promise<Shaped<typeof isKeyChangeAnswer>> => {
+  const change = async (request: KeyChange): Promise<Shaped<typeof isKeyChangeAnswer>> => {
     try {
-      const key = await applyKeyChange(components, settings(), change)
-      const peers = [...new Set([...settings().peers, ...(change.peer === undefined ? [] : [change.peer])])]
-      const restarts = !Buffer.from(key).equals(meshKey() ?? Buffer.alloc(0)) || peers.length > settings().peers.length
-      if (restarts) restart({ ...settings(), meshKey: locate().file, peers })
-      return { restarts, problem: null }
+      return { restarts: await changeKey(components, request), problem: null }
     } catch (error) {
       if (error instanceof HybridgridError) return { restarts: false, problem: error.message }
       throw error
     }
   }
   return new Map<string, (args: unknown) => unknown>([
-    ['mesh-key-location', locate],
-    ['close-mesh', (args) => (isKeyChange(args) ? close(args) : undefined)],
+    ['mesh-setup', setup],
+    ['change-key', (args) => (isKeyChange(args) ? change(args) : undefined)],
   ])
 }

@@ -1,25 +1,19 @@
 import type { Settings } from '../../node/settings/settings-table.ts'
 import { unavailableLabel } from '../../status/machine-jobs.ts'
-import type { NetworkStatus } from '../../status/networks.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
-import { networkLine } from '../network-notices.ts'
 import { textTable } from '../terminal/text-table.ts'
 import { type LinkedStatus, pageLink } from './page-link.ts'
 
 /** The banner that a node prints when it starts. */
-export function nodeBanner(
-  status: LinkedStatus,
-  settings: Pick<Settings, 'port' | 'httpPort'>,
-  networks: readonly NetworkStatus[] = [],
-): string {
+export function nodeBanner(status: LinkedStatus, settings: Pick<Settings, 'port' | 'httpPort'>): string {
   const pages = status.httpPort === 0 ? 'none' : pageLink(status)
   const rows = textTable([
     ['  id', status.id],
-    ['  nodes', `port ${status.port}${otherThan(settings.port, status.port)}`],
+    ['  nodes', status.port === 0 ? 'no port' : `port ${status.port}${otherThan(settings.port, status.port)}`],
     ['  status', `${pages}${otherThan(settings.httpPort, status.httpPort)}`],
     ['  slots', unavailableLabel(status) ?? String(status.slots)],
   ])
-  return `node ${status.name} is running\n${rows}${notices(status, networks)
+  return `node ${status.name} is running\n${rows}${notices(status)
     .map((line) => `  ${line}\n`)
     .join('')}`
 }
@@ -28,13 +22,9 @@ function otherThan(wanted: number, got: number): string {
   return wanted === got || wanted === 0 || got === 0 ? '' : ` (${wanted} is taken)`
 }
 
-function notices(
-  { meshOpen, mdns, sandboxMissing, unsafe }: NodeStatus,
-  networks: readonly NetworkStatus[],
-): readonly string[] {
+function notices({ mdns, sandboxMissing, unsafe }: NodeStatus): readonly string[] {
   return [
     ...(unsafe ? [`nothing is sent to other machines because ${unsafe}`] : []),
-    ...(meshOpen ? [networkLine(networks)] : []),
     ...(mdns ? [] : ['mDNS is off: name one node with --peer to find the mesh']),
     ...(sandboxMissing === null
       ? []

@@ -4,6 +4,7 @@ import { basename } from 'node:path'
 import { systemClock } from '../../base/clock.ts'
 import { errnoOf } from '../../base/errors.ts'
 import { machineCpu } from '../../node/machine/machine-cpu.ts'
+import { meshKeyFile } from '../../node/settings/key-location.ts'
 import { brokenLink, isPresent, misnamedFile, refuseMisnamed } from '../../node/settings/misnamed-file.ts'
 import { resolveSettings, type SettingsSources } from '../../node/settings/settings.ts'
 import { SettingsError } from '../../node/settings/settings-error.ts'
@@ -13,7 +14,7 @@ import type { CommandCall, Context, Flag } from '../command.ts'
 import { DOCTOR_ADVICE } from '../doctor/doctor-advice.ts'
 import { firstSentence } from '../help.ts'
 import { counted } from '../terminal/wording.ts'
-import { configFile, meshKeyFile } from './settings-files.ts'
+import { configFile } from './settings-files.ts'
 import { isInTmp } from './state-directory.ts'
 
 /** The flags of `hg node start`, derived from the settings table. */
@@ -27,7 +28,7 @@ export const SETTING_FLAGS: readonly Flag[] = Object.values(SETTINGS).map((setti
   ...(setting.hidden ? { hidden: setting.hidden } : {}),
 }))
 
-/** Resolves a node's settings from flags, the environment and config.toml, and finds its mesh key if it has one. */
+/** Resolves a node's settings from flags, the environment and config.toml, and finds the mesh key if the user has supplied one. */
 export async function nodeSettings(
   flags: CommandCall['flags'],
   { stateDirectory, env, cwd }: Pick<Context, 'stateDirectory' | 'env' | 'cwd'>,
@@ -83,7 +84,7 @@ async function readConfig(path: string): Promise<{ readonly path: string; readon
     )
   })
   if (bytes !== undefined) return { path, text: decodeTextFile(path, bytes) }
-  // The settings may name a mesh key, and a linked directory may hold one: going on could leave a private mesh open.
+  // The settings may name a mesh key, and a linked directory may hold one: going on would put the node into another mesh.
   const link = brokenLink(path)
   if (link !== undefined) {
     throw new SettingsError(

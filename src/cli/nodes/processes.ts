@@ -3,6 +3,7 @@ import { isatty } from 'node:tty'
 import type { Clock } from '../../base/clock.ts'
 import { errnoOf } from '../../base/errors.ts'
 import { ifThere } from '../../base/files/if-there.ts'
+import { outputOf } from '../../base/system/child-processes.ts'
 
 /** Whether a process with this ID is running, whoever owns it. */
 export function processAlive(pid: number): boolean {
@@ -54,4 +55,12 @@ export function inForeground(): boolean {
   if (stat === undefined) return [0, 1, 2].some((descriptor) => isatty(descriptor))
   const [, , group, , , foreground] = stat
   return group !== undefined && group === foreground
+}
+
+/** Whether a user can be asked a question. Reading the terminal would stop a process that runs in the background. */
+export async function isAtTerminal(): Promise<boolean> {
+  if (!isatty(0) || !isatty(2)) return false
+  if (process.platform !== 'darwin') return inForeground()
+  // ps(1): a plus sign in the state marks the terminal's foreground group.
+  return (await outputOf(['/bin/ps', '-o', 'stat=', '-p', String(process.pid)], {}))?.includes('+') ?? false
 }

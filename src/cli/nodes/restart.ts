@@ -24,7 +24,7 @@ export async function answerRestart(components: RestartComponents): Promise<Shap
   try {
     const saved = await nodeSettings(flags, components)
     if (saved.meshKey !== undefined) await readMeshKey(saved.meshKey)
-    else if (settings().meshKey !== undefined) return { problem: 'its mesh key is gone, so the mesh would be open' }
+    else if (settings().meshKey !== undefined) return { problem: 'its mesh key is gone, so it would leave its mesh' }
     const command = installedCommand(components)
     accessSync(command[0] ?? '', constants.X_OK)
     accessSync(command.at(-1) ?? '')

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { flushCompileCache } from 'node:module'
+import { isatty } from 'node:tty'
 import { periodicPause } from '../../base/async/repeat.ts'
 import { type Clock, systemClock } from '../../base/clock.ts'
 import { errnoOf } from '../../base/errors.ts'
@@ -12,33 +13,36 @@ import { STATIC_PEERS_MAX } from '../../base/limits/limits.ts'
 import { systemRandom } from '../../base/random.ts'
 import { settingsFolder } from '../../base/state/settings-folder.ts'
 import { stateFile } from '../../base/state/state-files.ts'
-import type { Starter } from '../../node/networks/network-trust.ts'
 import type { RunningNode } from '../../node/running-node.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
+import { isNodeFit } from '../../status/node-fit.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
+import { isAnything } from '../agent-client.ts'
 import { KnownBuilds } from '../build/known-builds.ts'
 import { prepareCodeCache, pruneCodeCache } from '../code-cache.ts'
 import type { CommandCall, Context } from '../command.ts'
-import { CommandError, EXIT, type ExitCode } from '../exit-codes.ts'
+import { CommandError, EXIT, type ExitCode, printError } from '../exit-codes.ts'
 import { followFile, launcherFile, packageVersion, pageFolder, sandboxFile } from '../package-folder.ts'
 import { otherOwner, ownerMarker } from './directory-owner.ts'
 import { keyAnswers } from './key-change.ts'
 import { logFile } from './log-file.ts'
 import { nodeBanner } from './node-banner.ts'
 import { isFrozenStatus } from './other-version.ts'
+import { hasEnded } from './processes.ts'
 import { answerRestart, replaceProcess } from './restart.ts'
 import { LIVE_SETTINGS, settingsAnswers } from './settings-answers.ts'
 import { startsNode, withStartLock } from './start-lock.ts'
 import { makeStateDirectory } from './state-directory.ts'
 import { recordFileView } from './state-directory-owner.ts'
+import { trustedNetwork } from './trust-network.ts'
 import { tuneV8 } from './v8-settings.ts'
 
 /** Runs a node in this process until it is stopped. It restarts on request, and for a new identity, mesh key or temporary directory. */
 export async function runNode(
   initial: Settings,
   context: Context,
-  starter: Starter = 'program',
   { flags, words }: CommandCall = { flags: {}, words: [] },
+  onStart?: (context: Context, status: NodeStatus) => Promise<void>,
 ): Promise<ExitCode> {
   const { stateDirectory, terminal, interrupted } = context
   let settings = initial
@@ -46,7 +50,7 @@ export async function runNode(
   let restart = Promise.withResolvers<'restarted'>()
   const restartWith = (changed: Settings) => {
     // The ports stay, even if they were picked freely: peers and browsers may know them.
-    settings = { ...changed, port: node?.port ?? changed.port, httpPort: node?.httpPort || changed.httpPort }
+    settings = { ...changed, port: node?.port || changed.port, httpPort: node?.httpPort || changed.httpPort }
     restart.resolve('restarted')
   }
   const update = (changed: Settings) => {
@@ -59,8 +63,16 @@ export async function runNode(
     isReplaced = true
     restart.resolve('restarted')
   }
+  // A node that a build has started stays off the network, until the user invites or joins other machines.
+  let mayHide = flags.background === true && flags['by-hand'] !== true
+  const keys = { ...context, settings: () => settings, meshKey: () => node?.meshKey, restart: restartWith }
+  const restartWithNewKey = (changed: Settings) => {
+    mayHide = false
+    network.close()
+    restartWith(changed)
+  }
   const answers = new Map([
-    ...keyAnswers({ ...context, settings: () => settings, meshKey: () => node?.meshKey, restart: restartWith }),
+    ...keyAnswers({ ...keys, restart: restartWithNewKey }),
     ...settingsAnswers({ ...context, flags, settings: () => settings, update }),
     ['restart', () => answerRestart({ ...context, flags, settings: () => settings, restart: replace })],
   ])
@@ -74,6 +86,11 @@ export async function runNode(
   )
   const waiting = (pid: number) =>
     terminal.err(`waiting for another \`hg node start\` (process ${pid}), which is still starting\n`)
+  const network = trustedNetwork({ ...keys, log })
+  const report = (line: string) => {
+    if (flags.background !== true) terminal.err(`${line}\n`)
+    return flags.background !== true && isatty(2)
+  }
   const configured = settingsFolder(stateDirectory)
   const start = async (renewsIdentity: boolean) => {
     await refuseSecond(context)
@@ -92,7 +109,7 @@ export async function runNode(
       pageFolder,
       version: packageVersion,
       renewsIdentity,
-      starter: node === undefined ? starter : 'program', // The machine may have moved before a restart.
+      membership: { mayHide, network, report },
       answers,
       builds: new KnownBuilds(
         { clock: systemClock, random: systemRandom, log, file: stateFile(log, stateDirectory, 'known-builds.cbor') },
@@ -100,7 +117,9 @@ export async function runNode(
       ),
     })
   }
+  const ended = new AbortController()
   for (let renewsIdentity = true; ; ) {
+    const isFirst = node === undefined
     const work = async (): Promise<RunningNode> => {
       await node?.stop() // Under the lock, so that a build waits for this node instead of starting another.
       if (isReplaced) replaceProcess(words, context)
@@ -111,9 +130,15 @@ export async function runNode(
     node = await withStartLock({ ...context, starts: startsNode, waiting }, stateDirectory, work, interrupted)
     flushCompileCache() // The next start would reject bytecode that is saved after V8's flags have changed.
     tuneV8() // Only now: with changed flags, V8 recompiles Node's built-in modules.
-    terminal.err(nodeBanner(node.status(), settings, node.networks()))
+    if (isFirst || isReplaced) terminal.err(nodeBanner(node.status(), settings))
+    isReplaced = false
+    const signal = AbortSignal.any([interrupted, ended.signal])
+    if (isFirst)
+      onStart?.({ ...context, interrupted: signal }, node.status()).catch(
+        (error) => signal.aborted || printError(error, terminal),
+      )
     void node.rekeyed.then((peers) =>
-      restartWith({ ...settings, peers: [...new Set([...settings.peers, ...peers])].slice(0, STATIC_PEERS_MAX) }),
+      restartWithNewKey({ ...settings, peers: [...new Set([...settings.peers, ...peers])].slice(0, STATIC_PEERS_MAX) }),
     )
     const watching = new AbortController()
     const lost = watchNodeFiles(systemClock, { stateDirectory, temporary }, watching.signal)
@@ -130,10 +155,19 @@ export async function runNode(
     // Renew the identity only once: a man in the middle could otherwise fake a duplicate identity repeatedly.
     if (ending === 'renewed') renewsIdentity = false
   }
+  ended.abort()
   await node.stop()
   node.leaveToLaunchers()
   pruneCodeCache(context.env, context.clock.wallTime())
   return EXIT.ok
+}
+
+/** Stops an idle node that a build has started and that is off the network, so that the user's node can take its place. */
+export async function makeRoom({ ask, clock }: Pick<Context, 'ask' | 'clock'>): Promise<void> {
+  const status = await ask('status', isFrozenStatus)
+  if (status?.port !== 0 || !(await ask('fit', isNodeFit, { storage: { env: {} } }))?.isReplaceable) return
+  await ask('stop', isAnything, { pid: status.pid })
+  await hasEnded(clock, status.pid)
 }
 
 /** Throws `CommandError` if a node is already running with this state directory. */

@@ -27,8 +27,6 @@ const PROBES_MAX_MS = 300_000
 /** After a verdict, the next attempt either succeeds or starts the probe of the peer's next compiler. */
 const IDLE_ATTEMPTS_MAX = 2
 
-const SEND_COMPILER = 'run `hg mesh invite`: in a mesh with a key, the compiler is sent there'
-
 /** Decides, for one check of one peer, whether a compiler is still to be expected there. */
 export class CompilerWait {
   readonly #components: CompilerWaitComponents
@@ -59,9 +57,7 @@ export class CompilerWait {
     const mayBeCompatible = hasClang(peer, compiler.llvmMajor)
     if ((isAlike || !mayBeCompatible) && this.#isSettling(peer, compiler)) return 'again'
     if (mayBeCompatible) return 'compatible'
-    const { reason, remedy } = compilerMismatch(peer, this.#self, compiler)
-    const needsKey = this.#components.node.status.meshOpen && this.#couldFetch(peer)
-    return { reason, remedy: needsKey ? `${SEND_COMPILER}. Otherwise, ${remedy}` : remedy }
+    return compilerMismatch(peer, this.#self, compiler)
   }
 
   /** Whether the peer could run this machine's compiler if it were sent there. */
@@ -82,7 +78,7 @@ export class CompilerWait {
 
   #isSettling(peer: WorkerStatus, compiler: LocalCompiler): boolean {
     const { clock, node } = this.#components
-    const mayFetch = !node.status.meshOpen && this.#couldFetch(peer)
+    const mayFetch = this.#couldFetch(peer)
     const isNewHere = clock.wallTime() - node.status.startedAt < STARTUP_MS && sameVersion(peer, compiler).length > 0
     const since = this.#transfer?.since ?? this.#startedAt
     return (peer.upMs < STARTUP_MS || isNewHere || mayFetch) && clock.now() - since < STARTUP_MS

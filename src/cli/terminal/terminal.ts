@@ -13,6 +13,8 @@ export interface Terminal {
   readonly errPaint?: Paint
   /** Calls `listener` on each key press if stdin is a terminal. Returns a function that stops listening. */
   readonly onKey?: (listener: (key: string) => void) => () => void
+  /** Reads a line from stdin. Undefined at its end, and once `signal` is aborted. */
+  readonly readLine?: (signal: AbortSignal) => Promise<string | undefined>
 }
 
 const paintOf = (stream: NodeJS.WriteStream): Paint => paintFor(stream.isTTY ? stream.columns : undefined, process.env)
@@ -28,6 +30,13 @@ export const processTerminal: Terminal = {
     return process.stdout.isTTY ? process.stdout.rows : undefined
   },
   errPaint: paintOf(process.stderr),
+  readLine: async (signal) => {
+    const { createInterface } = await import('node:readline')
+    const lines = createInterface({ input: process.stdin, terminal: false, signal })
+    const line = await new Promise<string | undefined>((resolve) => lines.once('line', resolve).once('close', resolve))
+    lines.close()
+    return line
+  },
   onKey: (listener) => {
     const { stdin } = process
     if (!stdin.isTTY) return () => undefined

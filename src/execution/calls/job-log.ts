@@ -119,8 +119,6 @@ export interface JobRecord {
   readonly link?: boolean
   /** Whether it links with clang's full LTO. */
   readonly serialLto?: boolean
-  /** Whether its build runs programs that may come from the cache. */
-  readonly runsResults?: boolean
   /** Whether it stayed local only because the setting `compatible` is off. */
   readonly needsOptIn?: boolean
   readonly place: JobPlace
@@ -165,7 +163,6 @@ export interface JobTotals {
   needsOptIn?: boolean
   /** For the last compile that missed because of its directories, if that can be helped. */
   sharing?: SharingAdvice
-  runsResults?: boolean
   /** The part of `cached` that launchers have served by themselves. */
   repeated?: number
   /** The hits that went through the node, by their reason. */
@@ -333,20 +330,7 @@ function newTotals(): JobTotals {
 
 function count(
   totals: JobTotals,
-  {
-    place,
-    miss,
-    compile,
-    probe,
-    link,
-    serialLto,
-    needsOptIn,
-    runsResults,
-    ahead,
-    repeated,
-    phases,
-    ...more
-  }: JobRecord,
+  { place, miss, compile, probe, link, serialLto, needsOptIn, ahead, repeated, phases, ...more }: JobRecord,
 ): void {
   totals.calls += 1
   totals.waitedMs[place.at] += phases.callMs ?? phases.totalMs
@@ -357,7 +341,6 @@ function count(
   if (compile && phases.callMs !== undefined) totals.startedEarly = (totals.startedEarly ?? 0) + 1
   if (probe) totals.probes += 1
   if (link) totals.links += 1
-  if (runsResults) totals.runsResults = true
   if (place.at !== 'local' && place.compatible !== undefined) totals.compatible += 1
   if (place.at === 'peer') {
     totals.remote += 1

@@ -3,32 +3,49 @@ import type { Duplex, Readable } from 'node:stream'
 import { connect, createServer, type TLSSocket } from 'node:tls'
 import { withDeadline } from '../../base/async/deadline.ts'
 import type { Clock } from '../../base/clock.ts'
-import { fields, word } from '../../base/data/shape.ts'
+import { parseJson } from '../../base/data/json.ts'
+import { added, fields, flag, type Shape, word } from '../../base/data/shape.ts'
 import { errnoOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
 import { isName } from '../../protocols/announced-text.ts'
+import type { SharedKey } from '../settings/key-location.ts'
 import { isHexKey } from '../settings/mesh-key.ts'
 import type { AttemptLimit } from './attempt-limit.ts'
-import type { Invitation, Invitations } from './invitations.ts'
+import { INVITATION_VALID_MS, type Invitations } from './invitations.ts'
+import { isKeyOffer, type KeyOffer, type TrustedNetwork } from './trusted-network.ts'
 
-/** How an attempt to redeem a code ended. Only `accepted`, `used` and `expired` are authenticated. */
+/** How an attempt to get a key ended. `wrong` and `limited` are not authenticated. */
 export type Redemption =
-  | { readonly outcome: 'accepted'; readonly name: string; readonly meshKey: string }
-  | { readonly outcome: 'used' | 'expired' }
-  | { readonly outcome: 'wrong' }
+  | ({ readonly outcome: 'accepted'; readonly name: string } & SharedKey)
+  | { readonly outcome: 'offered'; readonly offer: KeyOffer }
+  | { readonly outcome: 'expired' | 'wrong' }
   | { readonly outcome: 'limited'; readonly retryAfterSeconds: number }
+
+/** What a joiner presents: a code and its name, or `NO_CODE` and its own offer. */
+export interface JoinRequest {
+  readonly id: string
+  readonly psk: Buffer
+  readonly name: string
+  readonly offer?: KeyOffer | undefined
+}
+
+/** The credentials on a trusted network. Everybody knows them, so the exchange is hidden only from those who just listen. */
+export const NO_CODE = { id: 'network', psk: Buffer.alloc(32) } as const
 
 export interface InviterComponents {
   readonly clock: Clock
   readonly log: Logger
   readonly invitations: Pick<Invitations, 'find'>
   readonly attempts: Pick<AttemptLimit, 'admit'>
+  readonly network: Pick<TrustedNetwork, 'offer' | 'receive' | 'establish'>
+  /** Whether an address is on a network that `--trust-network` covers. */
+  readonly isNearby: (host: string) => boolean
+  /** Called before a machine gets the key. */
+  readonly onJoin: (name: string, host: string) => void
 }
 
-export interface InviterInit {
+export interface InviterInit extends SharedKey {
   readonly name: string
-  /** In hex. */
-  readonly meshKey: string
 }
 
 /** Serves one joiner, and resolves when the connection may be dropped. */
@@ -41,13 +58,13 @@ export type ServeJoiner = (connection: Duplex, host: string) => Promise<void>
 const TLS = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', minVersion: 'TLSv1.2', maxVersion: 'TLSv1.2' } as const
 /** The exchange takes three round trips; the rest is for a busy machine. */
 export const EXCHANGE_MAX_MS = 10_000
-const REPLY_MAX_BYTES = 1_024
+const MESSAGE_MAX_BYTES = 1_024
 /** The inviter's first byte is this, or the number of seconds that the joiner has to wait. */
 const PROCEED = 0
 
 /** The inviter's side of the exchange. Spec: docs/protocols/README.md */
-export function joinerHandler(components: InviterComponents, { name, meshKey }: InviterInit): ServeJoiner {
-  const { clock, log, invitations, attempts } = components
+export function joinerHandler(components: InviterComponents, init: InviterInit): ServeJoiner {
+  const { clock, log, invitations, attempts, isNearby } = components
   return (connection, host) =>
     withDeadline(clock, EXCHANGE_MAX_MS, undefined, async (signal) => {
       const closed = new Promise((resolve) => connection.once('close', resolve).once('end', resolve))
@@ -57,29 +74,55 @@ export function joinerHandler(components: InviterComponents, { name, meshKey }: 
         return void (await closed)
       }
       connection.write(Uint8Array.of(PROCEED))
-      let invitation: Invitation | undefined
-      const pskCallback = (_socket: TLSSocket, id: string) => {
-        invitation = invitations.find(id)
-        return invitation?.preSharedKey ?? null
+      let id = ''
+      const pskCallback = (_socket: TLSSocket, presented: string) => {
+        id = presented
+        if (id !== NO_CODE.id) return invitations.find(id)?.preSharedKey ?? null
+        admission.succeeded() // There is no secret to guess.
+        return components.network.offer !== undefined && isNearby(host) ? NO_CODE.psk : null
+      }
+      const serve = async (secured: TLSSocket) => {
+        const request = await readMessage(secured, isRequest)
+        signal.throwIfAborted()
+        const reply = replyTo(components, init, { ...request, id, host })
+        if (reply.outcome === 'accepted') admission.succeeded()
+        secured.resume().end(`${JSON.stringify(reply)}\n`)
       }
       const server = createServer({ ...TLS, pskCallback }, (secured) => {
         secured.on('error', () => connection.destroy())
-        if (invitation === undefined || signal.aborted) return void secured.destroy()
-        const outcome = invitation.redeem()
-        if (outcome === 'accepted') admission.succeeded()
-        log.info('an invitation code was presented', { host, outcome })
-        secured.resume().end(JSON.stringify(outcome === 'accepted' ? { outcome, name, meshKey } : { outcome }))
+        serve(secured).catch(() => connection.destroy()) // The joiner reports it.
       })
-      server.on('tlsClientError', () => log.info('an invitation code was presented', { host, outcome: 'wrong' }))
+      server.on(
+        'tlsClientError',
+        () => id === NO_CODE.id || log.info('a wrong invitation code was presented', { host }),
+      )
       server.emit('connection', connection)
       await closed
     }).finally(() => connection.destroy())
 }
 
+/** Answers a joiner that has passed the handshake for this id. */
+function replyTo(
+  { invitations, network, onJoin }: InviterComponents,
+  init: InviterInit,
+  { id, host, name, offer: theirs }: Omit<JoinRequest, 'psk'> & { readonly host: string },
+): Redemption {
+  if (id === NO_CODE.id) {
+    const { offer } = network
+    if (offer === undefined || theirs === undefined) return { outcome: 'expired' }
+    if (network.receive(theirs)) onJoin(name, host)
+    return { outcome: 'offered', offer }
+  }
+  if ((invitations.find(id)?.ageMs() ?? INVITATION_VALID_MS) >= INVITATION_VALID_MS) return { outcome: 'expired' }
+  network.establish()
+  onJoin(name, host)
+  return { outcome: 'accepted', ...init }
+}
+
 /** The joiner's side of the exchange. Rejects if the other side does not follow the protocol. */
 export async function redeem(
   connection: Duplex,
-  { id, psk }: { readonly id: string; readonly psk: Buffer },
+  { id, psk, ...request }: JoinRequest,
   signal: AbortSignal,
 ): Promise<Redemption> {
   const [greeting = PROCEED] = await readBytes(connection, 1, signal)
@@ -98,9 +141,8 @@ export async function redeem(
     if (/^(ERR_SSL_|ECONNRESET$)/.test(errnoOf(error))) return { outcome: 'wrong' }
     throw error
   }
-  const reply: unknown = JSON.parse(await readToEnd(secured))
-  if (isAcceptance(reply) || isRefusal(reply)) return reply
-  throw new Error('its reply is malformed')
+  secured.write(`${JSON.stringify(request)}\n`)
+  return readMessage(secured, isReply)
 }
 
 /** Reads exactly `count` bytes and leaves the rest in the stream. */
@@ -125,14 +167,23 @@ export async function readBytes(stream: Readable, count: number, signal: AbortSi
   }
 }
 
-async function readToEnd(stream: Readable): Promise<string> {
+/** Reads one line of JSON, and leaves the stream open. */
+async function readMessage<T>(stream: Readable, shape: Shape<T>): Promise<T> {
   let bytes = Buffer.alloc(0)
-  for await (const chunk of stream) {
+  for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
     bytes = Buffer.concat([bytes, chunk])
-    if (bytes.length > REPLY_MAX_BYTES) throw new Error('its reply is too long')
+    if (bytes.length > MESSAGE_MAX_BYTES) throw new Error('its message is too long')
+    if (bytes.includes('\n')) break
   }
-  return bytes.toString()
+  const message = parseJson(bytes.toString())
+  if (shape(message)) return message
+  throw new Error(bytes.length === 0 ? 'it closed the connection' : 'its message is malformed')
 }
 
-const isAcceptance = fields({ outcome: word('accepted'), name: isName, meshKey: isHexKey })
-const isRefusal = fields({ outcome: word('used', 'expired') })
+const isRequest = fields({ name: isName, offer: added(isKeyOffer) })
+const REPLIES = [
+  fields({ outcome: word('accepted'), name: isName, meshKey: isHexKey, isAutomatic: flag }),
+  fields({ outcome: word('offered'), offer: isKeyOffer }),
+  fields({ outcome: word('expired') }),
+]
+const isReply = (value: unknown): value is Redemption => REPLIES.some((shape) => shape(value))

@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts'
 import type { Random } from '../../base/random.ts'
+import type { CodeState } from '../libp2p/mdns-message.ts'
 import { type InviteCode, newCode, preSharedKey } from './code.ts'
 
 /** Long enough to walk to another machine, and shorter than the idle time after which a build's node exits. */
@@ -14,17 +15,23 @@ export interface InvitationsComponents {
   readonly random: Random
 }
 
-/** One invitation. `redeem` answers `accepted` at most once. */
+/** One invitation, which admits any number of machines until it expires. */
 export interface Invitation {
   readonly preSharedKey: Buffer
-  redeem(): 'accepted' | 'used' | 'expired'
+  readonly ageMs: () => number
+}
+
+/** Returns a function for the time since now. The monotonic clock stops while a laptop sleeps, and the wall clock can be set back. */
+export function stopwatch(clock: InvitationsComponents['clock']): () => number {
+  const [startedAt, startedAtWallTime] = [clock.now(), clock.wallTime()]
+  return () => Math.max(clock.now() - startedAt, clock.wallTime() - startedAtWallTime)
 }
 
 /** The invitations that this node has issued. They exist only in memory. */
 export class Invitations {
   readonly #components: InvitationsComponents
   /** By id, oldest first. */
-  readonly #issued = new Map<string, Invitation & { readonly ageMs: () => number }>()
+  readonly #issued = new Map<string, Invitation>()
 
   constructor(components: InvitationsComponents) {
     this.#components = components
@@ -35,17 +42,7 @@ export class Invitations {
     const code = newCode(random)
     const key = await preSharedKey(code)
     if (this.#issued.has(code.id)) return this.issue()
-    const [issuedAt, issuedAtWallTime] = [clock.now(), clock.wallTime()]
-    // The monotonic clock stops while a laptop sleeps, and the wall clock can be set back.
-    const ageMs = () => Math.max(clock.now() - issuedAt, clock.wallTime() - issuedAtWallTime)
-    let isUsed = false
-    const redeem = () => {
-      if (isUsed) return 'used'
-      if (ageMs() >= INVITATION_VALID_MS) return 'expired'
-      isUsed = true
-      return 'accepted'
-    }
-    this.#issued.set(code.id, { preSharedKey: key, redeem, ageMs })
+    this.#issued.set(code.id, { preSharedKey: key, ageMs: stopwatch(clock) })
     for (const id of [...this.#issued.keys()].slice(0, -INVITATIONS_MAX)) this.#issued.delete(id)
     return code
   }
@@ -55,8 +52,9 @@ export class Invitations {
     return invitation !== undefined && invitation.ageMs() < INVITATION_KEPT_MS ? invitation : undefined
   }
 
-  /** Whether no invitation is remembered, valid or not. */
-  get isEmpty(): boolean {
-    return [...this.#issued.keys()].every((id) => this.find(id) === undefined)
+  /** The state of the latest code; undefined if none is remembered. */
+  get state(): CodeState | undefined {
+    const latest = this.find([...this.#issued.keys()].at(-1) ?? '')
+    return latest && (latest.ageMs() < INVITATION_VALID_MS ? 'valid' : 'expired')
   }
 }

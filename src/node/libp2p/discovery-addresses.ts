@@ -69,11 +69,6 @@ export function addressesFromMember(addresses: readonly string[], memberHost: st
   })
 }
 
-/** Whether a multiaddr lies in a private, link-local or loopback range. */
-export function isNearby(address: Multiaddr): boolean {
-  return isPrivateHost(hostOf(address.toString()))
-}
-
 /** Whether an IP address lies in a private, link-local or loopback range. */
 export function isPrivateHost(host: string): boolean {
   return isIn(NEARBY, host)
@@ -117,7 +112,7 @@ export function dialableAddresses(
       if (address === undefined) return []
       const bare = withoutPeer(address.toString())
       const isInOurs = isInOwnSubnet(hostOf(bare))
-      return ours.has(bare) || !(isInOurs || isNearby(address)) ? [] : [{ bare, rank: isInOurs ? 0 : 1 }]
+      return ours.has(bare) || !(isInOurs || isPrivateHost(hostOf(bare))) ? [] : [{ bare, rank: isInOurs ? 0 : 1 }]
     })
     .sort((a, b) => a.rank - b.rank)
   return [...new Set(ranked.map(({ bare }) => bare))].slice(0, ADDRESSES_PER_PEER_MAX)
@@ -139,6 +134,11 @@ export function withoutPeer(text: string): string {
 /** The host in a multiaddr, or an empty string. */
 export function hostOf(address: string): string {
   return /^(?:\/ip6zone\/[^/]+)?\/(?:ip4|ip6|dns[46]?)\/([^/]+)/.exec(address)?.[1] ?? ''
+}
+
+/** The TCP port in a multiaddr, or 0. */
+export function portIn(address: string): number {
+  return Number(/\/tcp\/(\d+)/.exec(address)?.[1] ?? 0)
 }
 
 /** Formats an address for users: `192.168.1.5:9000`. */

@@ -22,10 +22,7 @@ export interface MdnsDiscoveryComponents {
   readonly advertise: () => Advertisement
   /** Called for each message from another node, including nodes of other meshes. */
   readonly onMessage: (message: MdnsMessage, from: Sender) => void
-  readonly openSockets: (
-    components: Omit<MdnsSocketsComponents, 'mayDescribe'>,
-    init: MdnsSocketsInit,
-  ) => Promise<MdnsSockets>
+  readonly openSockets: (components: MdnsSocketsComponents, init: MdnsSocketsInit) => Promise<MdnsSockets>
 }
 
 export interface MdnsDiscoveryInit {
@@ -81,13 +78,6 @@ export class MdnsDiscovery implements Discovery {
     this.#sockets?.ask()
   }
 
-  /** Starts over as on a new network, which may have given this machine the same addresses as the last. */
-  restart(): void {
-    if (this.#sockets === undefined || this.#stopping.signal.aborted) return
-    const { log } = this.#components
-    this.#running.track(this.#open()).catch((error) => log.warn('mDNS did not restart', { why: messageOf(error) }))
-  }
-
   /**
    * Reopens the sockets on the current interfaces, then queries and announces twice, in case of packet loss (RFC 6762,
    * 5.2 and 8.3).
@@ -118,14 +108,15 @@ export class MdnsDiscovery implements Discovery {
 
   /** Handles the library's query timer. The query is skipped unless `searchIntervalMs` has passed. */
   #tick(): void {
-    const { connected } = this.#components
+    const { log, connected, advertise } = this.#components
     if (this.#stopping.signal.aborted) return
     if (this.#sockets?.isOutdated()) {
-      this.restart()
+      this.#running.track(this.#open()).catch((error) => log.warn('mDNS did not restart', { why: messageOf(error) }))
       return
     }
     const peers = connected().size
-    const unchanged = peers === this.#backoff.peers ? this.#backoff.unchanged : 0
+    // A node that trusts the network has only minutes to find the others, also across a partition that heals.
+    const unchanged = peers === this.#backoff.peers && !advertise().about.trusts ? this.#backoff.unchanged : 0
     this.#backoff.ticks += 1
     if (this.#backoff.ticks * SEARCH_INTERVAL_MS < searchIntervalMs(peers, unchanged)) return
     this.#backoff = { peers, unchanged: peers === this.#backoff.peers ? unchanged + 1 : 0, ticks: 0 }
@@ -139,7 +130,7 @@ export class MdnsDiscovery implements Discovery {
       if (from.family === 'IPv4' || !advertise().addresses.some(isLanIpv4)) this.#awaitsEcho = false
       return
     }
-    if (message.isQuery && message.service === this.#serviceTag && this.#isNeeded(message.advertisement)) {
+    if (message.isQuery && this.#isNeeded(message)) {
       const link: Link = from.family === 'IPv4' ? 'IPv4' : `%${from.address.split('%')[1] ?? ''}`
       this.#answer(link, ANSWER_DELAY_MS.min + random.float() * (ANSWER_DELAY_MS.max - ANSWER_DELAY_MS.min))
     }
@@ -163,30 +154,27 @@ export class MdnsDiscovery implements Discovery {
   }
 
   /**
-   * Whether to answer a query. A connected peer that queries again is looking for other nodes. The first versions query
-   * anonymously.
+   * Whether to answer a query. Every node that is new gets an answer, so that it can list this machine. After that, only a
+   * member that is not connected does: the others are looking for further nodes.
    */
-  #isNeeded(querier: Advertisement | undefined): boolean {
+  #isNeeded({ service, advertisement: querier }: MdnsMessage): boolean {
     if (querier === undefined) return true
     const { peer, instance } = querier
-    const isConnected = this.#answered.get(peer) === instance && this.#components.connected().has(peer)
+    const isNew = this.#answered.get(peer) !== instance
     this.#answered.set(peer, instance)
-    return !isConnected
+    return isNew || (service === this.#serviceTag && !this.#components.connected().has(peer))
   }
 }
 
-/** The mDNS service name of a mesh. It is derived from the mesh key, so that different meshes ignore each other. */
-export function mdnsServiceTag(meshKey: Uint8Array | undefined): string {
-  const tag = createHash('sha256')
-    .update('hybridgrid mdns\0')
-    .update(meshKey ?? new Uint8Array())
-    .digest('hex')
+/** The mDNS service name of a mesh. It is derived from the mesh key, so that only members dial each other. */
+export function mdnsServiceTag(meshKey: Uint8Array): string {
+  const tag = createHash('sha256').update('hybridgrid mdns\0').update(meshKey).digest('hex')
   return `_hg-${tag.slice(0, 12)}._udp.local`
 }
 
 /**
  * The interval between queries. Every node receives every query, so at a fixed rate the work would grow with the mesh
- * size, and with its square where older versions answer each query. The interval is 5 s in a small mesh; a large one
+ * size. The interval is 5 s in a small mesh; a large one
  * sends at most two queries a second in total. It backs off after `unchanged` consecutive queries with the same number
  * of peers, except on a node without peers, whose queries cause no answers.
  */

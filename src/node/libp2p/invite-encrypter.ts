@@ -1,20 +1,20 @@
 import { Duplex } from 'node:stream'
 import type { ConnectionEncrypter, MessageStream, MultiaddrConnection } from '@libp2p/interface'
 import { toError } from '../../base/errors.ts'
-import { INVITE_PROTOCOL } from '../invite/dial-inviter.ts'
+import { inviteProtocol } from '../invite/dial-inviter.ts'
 import type { ServeJoiner } from '../invite/exchange.ts'
 import { hostOf } from './discovery-addresses.ts'
 
-/** A joiner sends only its half of a TLS handshake, about 300 bytes. */
+/** A joiner sends only its half of a TLS handshake and one message, together less than a kilobyte. */
 const RECEIVED_MAX_BYTES = 4_096
 
 /**
  * Serves invitations on the mesh port. A joiner cannot complete the Noise handshake without the mesh key, so the
  * exchange is registered as a second encrypter. It always rejects in the end: a joiner never becomes a peer this way.
  */
-export function inviteEncrypter(serve: ServeJoiner): () => ConnectionEncrypter {
+export function inviteEncrypter(version: string, serve: ServeJoiner): () => ConnectionEncrypter {
   return () => ({
-    protocol: INVITE_PROTOCOL,
+    protocol: inviteProtocol(version),
     secureInbound: async (connection) => {
       await serve(asDuplex(connection), hostOf(String((connection as Partial<MultiaddrConnection>).remoteAddr)))
       throw new Error('the invitation exchange is over')

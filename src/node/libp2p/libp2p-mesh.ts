@@ -14,7 +14,7 @@ import type { Signatures } from '../../cache/mesh/signatures.ts'
 import type { Mesh, MeshListener, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import type { FoundBy } from '../../status/snapshot.ts'
 import type { UnreachedPeer } from '../../status/unreached.ts'
-import type { NetworkTrust } from '../networks/network-trust.ts'
+import type { InviterAddress } from '../invite/dial-inviter.ts'
 import { type DiscoveryState, logDiscoveryFault } from './discovery.ts'
 import {
   announcedAddresses,
@@ -22,6 +22,7 @@ import {
   hostOf,
   ownNetworks,
   parsePeerAddress,
+  portIn,
   withoutPeer,
 } from './discovery-addresses.ts'
 import { Dialer } from './discovery-dialer.ts'
@@ -29,17 +30,18 @@ import { mdnsServiceTag } from './discovery-mdns.ts'
 import { probeMulticast } from './discovery-probe.ts'
 import { loadIdentity } from './identity.ts'
 import { type Libp2pSettings, libp2pOptions } from './libp2p-settings.ts'
+import type { About } from './mdns-message.ts'
 import { asMeshStartError, MeshStartError } from './mesh-start-error.ts'
-import { Neighbourhood, type Neighbours, noNeighbours } from './neighbourhood.ts'
+import { Neighbourhood } from './neighbourhood.ts'
 import { openSession } from './open-session.ts'
 import { PeerConnector } from './peer-connector.ts'
 import type { PeerAddressing } from './peer-exchange.ts'
-import { type MeshTrust, PeerGate } from './peer-gate.ts'
 import { peerIdOf } from './peer-id.ts'
 import { peerSignatures } from './peer-signatures.ts'
 import { answerReach, askReach, REACH_PROTOCOL } from './reach.ts'
 import { RoundTrips } from './round-trips.ts'
 import { type SessionHandler, serveSession } from './serve-session.ts'
+import { SilentDiscovery } from './silent-discovery.ts'
 import { resolveName } from './static-peers.ts'
 import { explainBlockedMdns, explainClosed, type LocalNodeInfo } from './unreached-explanations.ts'
 import { UnreachedPeers } from './unreached-peers.ts'
@@ -48,8 +50,10 @@ export interface Libp2pMeshComponents {
   readonly clock: Clock
   readonly random: Random
   readonly log: Logger
-  /** Restricts an open mesh to trusted networks and known peers. */
-  readonly trust?: (MeshTrust & Pick<NetworkTrust, 'list'>) | undefined
+  /** The invitations that this node advertises. */
+  readonly invitations?: () => Pick<About, 'code' | 'trusts'>
+  /** Called for a node with another key that may admit this one without a code. */
+  readonly onOtherMesh?: (address: InviterAddress) => void
 }
 
 export interface Libp2pMeshInit extends Pick<Libp2pSettings, 'meshKey' | 'serveJoiner'> {
@@ -57,8 +61,8 @@ export interface Libp2pMeshInit extends Pick<Libp2pSettings, 'meshKey' | 'serveJ
   readonly keyFile: string
   /** Address to listen on; `0.0.0.0` for all. */
   readonly host: string
-  /** TCP port; 0 picks a free one. */
-  readonly port: number
+  /** TCP port; 0 picks a free one. Without a port, the node neither accepts connections nor announces itself. */
+  readonly port: number | undefined
   readonly mdns: boolean
   /** Static peers, dialed in addition to discovered ones: `HOST:PORT` or multiaddrs. */
   readonly peers: readonly string[]
@@ -86,6 +90,10 @@ export interface Libp2pMesh extends Mesh, PeerAddressing {
   discoveryState(): Promise<DiscoveryState>
   /** Nodes that were discovered or configured but could not be connected. */
   unreached(): readonly UnreachedPeer[]
+  /** Brings `unreached` up to date on a node that does not announce itself. Others keep it so. */
+  refresh(): Promise<void>
+  /** Tells nearby nodes that this node's invitations have changed. */
+  announce(): void
   /** Runs discovery now and resolves with `unreached`, plus any local firewall problem, once the dials have ended. */
   look(): Promise<readonly UnreachedPeer[]>
   /** Resolves once another machine is proven to have this node's identity. */
@@ -102,12 +110,8 @@ export async function createLibp2pMesh(components: Libp2pMeshComponents, init: L
     )
   }
   const privateKey = await loadIdentity(components, init.keyFile)
-  const neighbours = noNeighbours()
-  const { clock, trust } = components
-  const gate = new PeerGate({ clock, neighbours, trust }, { hasKey: init.meshKey !== undefined, staticPeers })
-  const node = await createNode({ ...init, privateKey, gater: gate.gater() })
-  const signatures = gate.restrict(peerSignatures(privateKey), peerIdOf(node.peerId))
-  return new MeshOverLibp2p({ ...components, node, neighbours, gate, signatures }, init, staticPeers)
+  const node = await createNode({ ...init, privateKey, version: init.about.version })
+  return new MeshOverLibp2p({ ...components, node, signatures: peerSignatures(privateKey) }, init, staticPeers)
 }
 
 function createNode(settings: Libp2pSettings) {
@@ -116,8 +120,6 @@ function createNode(settings: Libp2pSettings) {
 
 interface MeshParts extends Libp2pMeshComponents {
   readonly node: Awaited<ReturnType<typeof createNode>>
-  readonly neighbours: Neighbours
-  readonly gate: PeerGate
   readonly signatures: Signatures
 }
 
@@ -135,6 +137,7 @@ class MeshOverLibp2p implements Libp2pMesh {
   /** This node's addresses and subnets. Memoized, because every mDNS message is checked against them. */
   readonly #surroundings: () => readonly [own: readonly string[], networks: readonly NetworkInterfaceInfo[]]
   readonly #neighbourhood: Neighbourhood | undefined
+  readonly #silentDiscovery: SilentDiscovery | undefined
   readonly #cloned = Promise.withResolvers<void>()
   /** Peers with a live connection: at most CONNECTIONS_MAX. */
   readonly #peers = new Map<PeerId, Libp2pPeerId>()
@@ -146,11 +149,7 @@ class MeshOverLibp2p implements Libp2pMesh {
   readonly #serving = new RunningTasks()
   #stopping: Promise<void> | undefined
 
-  constructor(
-    { node, neighbours, gate, signatures, ...components }: MeshParts,
-    init: Libp2pMeshInit,
-    staticPeers: readonly string[],
-  ) {
+  constructor({ node, signatures, ...components }: MeshParts, init: Libp2pMeshInit, staticPeers: readonly string[]) {
     this.signatures = signatures
     this.#components = components
     this.#init = init
@@ -160,14 +159,9 @@ class MeshOverLibp2p implements Libp2pMesh {
     this.#roundTrips = new RoundTrips(components)
     this.#surroundings = memoizeFor(components.clock, NETWORKS_CACHE_MS, () => [this.addresses(), ownNetworks()])
     const { about, meshKey } = init
-    const local = () => ({
-      ...about,
-      port: this.port(),
-      hasKey: meshKey !== undefined,
-      networks: components.trust?.list(),
-    })
-    this.#unreached = new UnreachedPeers({ ...components, local })
-    const connector = new PeerConnector({ ...components, node, unreached: this.#unreached })
+    const { invitations, onOtherMesh = () => undefined } = components
+    this.#unreached = new UnreachedPeers({ ...components, local: () => ({ ...about, port: this.port() }) })
+    const connector = new PeerConnector({ ...components, node, unreached: this.#unreached, onOtherMesh })
     this.dialer = new Dialer({
       ...components,
       self: this.self,
@@ -176,25 +170,30 @@ class MeshOverLibp2p implements Libp2pMesh {
       dial: (addresses, peer, signal) => connector.dial(addresses, peer, signal).finally(() => this.#forget(peer)),
       dialStatic: (address, reportAs, signal) => connector.dialStatic(address, reportAs, signal),
       resolve: resolveName,
-      resolved: (name, addresses) => gate.resolved(name, addresses),
       unresolved: (name) => connector.unresolved(name),
     })
     const instance = components.random.hex(INSTANCE_BYTES)
-    if (init.mdns) {
+    if (init.mdns && init.port === undefined) {
+      this.#silentDiscovery = new SilentDiscovery({ ...components, unreached: this.#unreached })
+    } else if (init.mdns) {
+      const details = memoizeFor(components.clock, NETWORKS_CACHE_MS, () => ({
+        ...about,
+        port: this.port(),
+        unreached: this.#unreached.silent(),
+      }))
       this.#neighbourhood = new Neighbourhood(
         {
           ...components,
-          neighbours,
           dialer: this.dialer,
           unreached: this.#unreached,
           connected: () => this.#peers,
-          advertise: memoizeFor(components.clock, NETWORKS_CACHE_MS, () => ({
+          advertise: () => ({
             instance,
             peer: this.self,
-            addresses: this.addresses(),
-            about: { ...about, port: this.port(), unreached: this.#unreached.silent() },
-          })),
-          isTrustedLink: (link) => gate.isTrustedLink(link),
+            addresses: this.#surroundings()[0],
+            about: { ...details(), ...invitations?.() },
+          }),
+          onOtherMesh,
           dialable: (addresses) => this.dialable(addresses),
           peerAt: (address, signal) => connector.dial([address], undefined, signal),
           cloned: () => this.#cloned.resolve(),
@@ -202,7 +201,6 @@ class MeshOverLibp2p implements Libp2pMesh {
         { serviceTag: mdnsServiceTag(meshKey) },
       )
     }
-    components.trust?.subscribe(() => this.#onNetworksChanged(gate))
     this.handle(REACH_PROTOCOL, answerReach)
     node.addEventListener('connection:open', ({ detail }) => this.#onConnection(detail))
     node.addEventListener('peer:connect', ({ detail }) => this.#onConnect(detail))
@@ -213,16 +211,16 @@ class MeshOverLibp2p implements Libp2pMesh {
   }
 
   async start(): Promise<void> {
-    const { host, port, meshKey } = this.#init
+    const { host, port = 0 } = this.#init
     try {
       await this.#node.start()
     } catch (error) {
       throw asMeshStartError(error, host, port) ?? error
     }
     const { log } = this.#components
-    if (meshKey === undefined) log.info('there is no mesh key: anyone on a trusted network can join')
     for (const address of this.#staticPeers) this.dialer.addStatic(address)
     await this.#neighbourhood?.start()
+    void this.refresh()
     const state = await this.discoveryState()
     if (state.kind === 'silent') logDiscoveryFault(log, state.why)
   }
@@ -234,6 +232,7 @@ class MeshOverLibp2p implements Libp2pMesh {
 
   async #stop(): Promise<void> {
     await this.#neighbourhood?.stop()
+    await this.#silentDiscovery?.stop()
     await this.dialer.stop()
     // Closing a connection waits for its streams: end them first.
     const reason = new Error('this node is stopping')
@@ -256,7 +255,16 @@ class MeshOverLibp2p implements Libp2pMesh {
     return this.#unreached.list()
   }
 
+  async refresh(): Promise<void> {
+    await this.#silentDiscovery?.look()
+  }
+
+  announce(): void {
+    this.#neighbourhood?.ask()
+  }
+
   async look(): Promise<readonly UnreachedPeer[]> {
+    await this.refresh()
     await this.#neighbourhood?.look()
     const hasInbound = this.#node.getConnections().some(({ direction }) => direction === 'inbound')
     const port = this.port()
@@ -294,10 +302,8 @@ class MeshOverLibp2p implements Libp2pMesh {
     assert(!this.#protocols.has(protocol), `${protocol} is already served`)
     this.#protocols.add(protocol)
     const limits = { maxInboundStreams: SESSIONS_PER_PEER_MAX, maxOutboundStreams: SESSIONS_PER_PEER_MAX }
-    const serve = (stream: Stream, connection: Connection) => {
-      if (connection.status === 'open') this.#unreached.admitted(peerIdOf(connection.remotePeer))
-      return this.#serving.track(serveSession(this.#components.log, { protocol, handler }, stream, connection))
-    }
+    const serve = (stream: Stream, connection: Connection) =>
+      this.#serving.track(serveSession(this.#components.log, { protocol, handler }, stream, connection))
     this.#node.handle(protocol, serve, limits).catch((error) => {
       this.#components.log.warn('a protocol is not announced', { protocol, why: messageOf(error) })
     })
@@ -321,14 +327,6 @@ class MeshOverLibp2p implements Libp2pMesh {
   #connections(peer: PeerId): readonly Connection[] {
     const id = this.#peers.get(peer)
     return id === undefined ? [] : this.#node.getConnections(id).filter(({ status }) => status === 'open')
-  }
-
-  /** Looks for the peers of the new network, and drops those that are no longer known. */
-  #onNetworksChanged(gate: PeerGate): void {
-    if (this.#node.status !== 'started' || this.#stopping !== undefined) return
-    this.#unreached.forget('untrusted-network')
-    this.#neighbourhood?.searchAgain()
-    for (const connection of this.#node.getConnections()) this.#serving.track(gate.review(connection))
   }
 
   #onConnection(connection: Connection): void {
@@ -376,10 +374,7 @@ class MeshOverLibp2p implements Libp2pMesh {
   }
 
   port(): number {
-    const ports = this.#node.services.listening
-      .addresses()
-      .map((address) => /\/tcp\/(\d+)/.exec(address.toString())?.[1])
-    return Number(ports[0] ?? 0)
+    return portIn(String(this.#node.services.listening.addresses()[0]))
   }
 
   dialable(addresses: readonly string[]): readonly string[] {

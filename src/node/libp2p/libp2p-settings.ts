@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto'
-import { isIP, type Server, type Socket } from 'node:net'
+import type { Server, Socket } from 'node:net'
 import { noise } from '@chainsafe/libp2p-noise'
 import { yamux } from '@chainsafe/libp2p-yamux'
 import { identify } from '@libp2p/identify'
-import type { ConnectionGater, PrivateKey, Transport } from '@libp2p/interface'
+import type { PrivateKey, Transport } from '@libp2p/interface'
 import { ping } from '@libp2p/ping'
 import { tcp } from '@libp2p/tcp'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import type { Libp2pOptions } from 'libp2p'
+import { minorRelease } from '../../base/data/versions.ts'
 import {
   ADDRESSES_PER_PEER_MAX,
   CONNECTION_UPGRADE_MS,
@@ -24,7 +25,7 @@ import {
   STREAMS_PER_CONNECTION_MAX,
 } from '../../base/limits/limits.ts'
 import type { ServeJoiner } from '../invite/exchange.ts'
-import { announcedAddresses } from './discovery-addresses.ts'
+import { announcedAddresses, tcpAddress } from './discovery-addresses.ts'
 import { inviteEncrypter } from './invite-encrypter.ts'
 import { keyedCrypto } from './noise-crypto.ts'
 import { withCoalescedWrites, withQuietDecoder } from './wrapped-encrypter.ts'
@@ -32,22 +33,19 @@ import { withCoalescedWrites, withQuietDecoder } from './wrapped-encrypter.ts'
 export interface Libp2pSettings {
   readonly privateKey: PrivateKey
   readonly host: string
-  readonly port: number
-  /** Without a key, the mesh is open to the local network. */
-  readonly meshKey: Uint8Array | undefined
-  /** Serves machines that ask for the key with an invitation code. */
+  /** Undefined for a node that accepts no connections. */
+  readonly port: number | undefined
+  readonly version: string
+  readonly meshKey: Uint8Array
+  /** Serves machines that ask for the key with an invitation. */
   readonly serveJoiner?: ServeJoiner | undefined
-  readonly gater: ConnectionGater
 }
 
-/** The parameters that both ends must share. A peer with different ones fails the handshake. */
-const WIRE_VERSION = `hybridgrid/1 window=${STREAM_WINDOW_BYTES}`
-
-/** The Noise prologue. It includes the mesh key, so that the handshake fails for a node without that key. */
-function handshakePrologue(meshKey: Uint8Array | undefined): Uint8Array {
+/** The Noise prologue. The handshake fails unless both ends have the same mesh key and minor version. */
+function handshakePrologue(version: string, meshKey: Uint8Array): Uint8Array {
   return createHash('sha256')
-    .update(`${WIRE_VERSION}\0`)
-    .update(meshKey ?? new Uint8Array())
+    .update(`hybridgrid/${minorRelease(version)}\0`)
+    .update(meshKey)
     .digest()
 }
 
@@ -55,26 +53,25 @@ function handshakePrologue(meshKey: Uint8Array | undefined): Uint8Array {
 const ANY_HOST = '0.0.0.0'
 
 /** Builds the libp2p configuration. */
-export function libp2pOptions({ privateKey, host, port, meshKey, serveJoiner, gater }: Libp2pSettings) {
+export function libp2pOptions({ privateKey, host, port, version, meshKey, serveJoiner }: Libp2pSettings) {
   const socket = { noDelay: true, keepAlive: true }
   const called = { ...socket, timeout: DIAL_ADDRESS_MS } // libp2p replaces the timeout once connected.
+  const hosts = host === ANY_HOST ? [ANY_HOST, '::'] : [host]
   return {
     start: false,
     privateKey,
     nodeInfo: { name: 'hybridgrid' },
     addresses: {
       // libp2p tolerates a missing IPv6 stack.
-      listen: (host === ANY_HOST ? [ANY_HOST, '::'] : [host]).map(
-        (each) => `/${isIP(each) === 6 ? 'ip6' : 'ip4'}/${each}/tcp/${port}`,
-      ),
+      listen: port === undefined ? [] : hosts.map((each) => tcpAddress(each, port)),
       announceFilter: announcedAddresses,
     },
     transports: [withLinkLocal(tcp({ dialOpts: called, listenOpts: socket }))],
     connectionEncrypters: [
       withQuietDecoder(
-        withCoalescedWrites(noise({ prologueBytes: handshakePrologue(meshKey), crypto: keyedCrypto() })),
+        withCoalescedWrites(noise({ prologueBytes: handshakePrologue(version, meshKey), crypto: keyedCrypto() })),
       ),
-      ...(serveJoiner === undefined ? [] : [inviteEncrypter(serveJoiner)]),
+      ...(serveJoiner === undefined ? [] : [inviteEncrypter(version, serveJoiner)]),
     ],
     streamMuxers: [
       yamux({
@@ -83,7 +80,7 @@ export function libp2pOptions({ privateKey, host, port, meshKey, serveJoiner, ga
         maxInboundStreams: STREAMS_PER_CONNECTION_MAX,
         maxOutboundStreams: STREAMS_PER_CONNECTION_MAX,
         streamOptions: {
-          // Each side assumes that the other uses the same window, which is why it is part of WIRE_VERSION.
+          // Each side assumes that the other uses the same window, so a patch release must not change it.
           initialStreamWindowSize: STREAM_WINDOW_BYTES,
           maxStreamWindowSize: STREAM_WINDOW_BYTES,
           // A paused stream holds a whole window, and nobody reads before negotiation is over.
@@ -91,7 +88,6 @@ export function libp2pOptions({ privateKey, host, port, meshKey, serveJoiner, ga
         },
       }),
     ],
-    connectionGater: gater,
     connectionManager: {
       maxConnections: CONNECTIONS_MAX,
       maxIncomingPendingConnections: CONNECTIONS_PENDING_MAX,

@@ -1,7 +1,7 @@
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { FullPacket, ResponseOutgoingPacket } from 'multicast-dns'
 import { AgingMap } from '../../base/collections/aging-map.ts'
-import type { Shape } from '../../base/data/shape.ts'
+import { type Shape, word } from '../../base/data/shape.ts'
 import { ADDRESSES_PER_PEER_MAX, PEERS_MAX, UNREACHED_REPORTED_MAX } from '../../base/limits/limits.ts'
 import { isMachineWord, isName, isVersion } from '../../protocols/announced-text.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -17,7 +17,7 @@ export interface Advertisement {
   readonly about: About
 }
 
-/** Optional details about a node. The first versions send none of them. */
+/** Details about a node. Each is undefined if it is missing or invalid. */
 export interface About {
   readonly name: string | undefined
   readonly version: string | undefined
@@ -26,14 +26,21 @@ export interface About {
   readonly firewall: string | undefined
   /** Peers that it has discovered but cannot connect to. */
   readonly unreached: readonly string[]
+  /** The state of its invitation code, if it has one. */
+  readonly code?: CodeState | undefined
+  /** Set while it admits machines without a code. */
+  readonly trusts?: 'network' | undefined
 }
+
+/** With `soon`, the node will print a code unless it hears of another machine that invites. */
+export type CodeState = 'soon' | 'valid' | 'expired'
 
 /** An mDNS message from another node. None of it is authenticated. */
 export interface MdnsMessage {
   /** The service name of the sender's mesh; see `mdnsServiceTag`. */
   readonly service: string
   readonly isQuery: boolean
-  /** Undefined in a query from one of the first versions. */
+  /** Undefined in an anonymous query. */
   readonly advertisement: Advertisement | undefined
 }
 
@@ -42,11 +49,6 @@ export type Discovered = Pick<Advertisement, 'peer' | 'addresses'>
 
 export type OutgoingPacket = Partial<FullPacket>
 export type Records = ResponseOutgoingPacket['answers']
-
-/** Keeps only what a known peer needs to dial this node. */
-export function anonymous({ about: { port }, ...advertisement }: Advertisement): Advertisement {
-  return { ...advertisement, about: { name: undefined, version: undefined, port, firewall: undefined, unreached: [] } }
-}
 
 export function questionFor(service: string): OutgoingPacket {
   return { type: 'query', questions: [{ name: service, type: 'PTR' }] }
@@ -149,6 +151,8 @@ function parseAdvertisement(
       name: firstValue(attributes, 'name', isName),
       version: firstValue(attributes, 'version', isVersion),
       firewall: firstValue(attributes, 'firewall', isMachineWord),
+      code: firstValue(attributes, 'code', word('soon', 'valid', 'expired')),
+      trusts: firstValue(attributes, 'trusts', word('network')),
       port: Number.isInteger(port) && port > 0 && port < 65_536 ? port : undefined,
       unreached: valuesOf(attributes, 'unreached').slice(0, UNREACHED_REPORTED_MAX),
     },
@@ -159,7 +163,7 @@ function valuesOf(attributes: readonly string[], key: string): readonly string[]
   return attributes.flatMap((attribute) => (attribute.startsWith(`${key}=`) ? [attribute.slice(key.length + 1)] : []))
 }
 
-function firstValue(attributes: readonly string[], key: string, shape: Shape<string>): string | undefined {
+function firstValue<T extends string>(attributes: readonly string[], key: string, shape: Shape<T>): T | undefined {
   return valuesOf(attributes, key).find(shape)
 }
 
@@ -171,7 +175,7 @@ function asPeerId(text: string): PeerId | undefined {
   }
 }
 
-const ABOUT_KEYS = ['name', 'version', 'port', 'firewall'] as const
+const ABOUT_KEYS = ['name', 'version', 'port', 'firewall', 'code', 'trusts'] as const
 const ADDRESS = 'dnsaddr='
 const SERVICE = /^_hg-[0-9a-f]{12}\._udp\.local$/
 /** RFC 6763, section 6.1. */

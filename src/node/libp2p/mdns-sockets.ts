@@ -3,12 +3,11 @@ import multicastDNS, { type MulticastDNS } from 'multicast-dns'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
 import { isPrivateHost, subnetsOf } from './discovery-addresses.ts'
-import { type Ipv6Interface, type MdnsInterfaces, mdnsInterfaces } from './mdns-interfaces.ts'
+import { type Ipv6Interface, mdnsInterfaces } from './mdns-interfaces.ts'
 import { MdnsLibrary, type MdnsLibraryInit } from './mdns-library.ts'
 import {
   type Advertisement,
   advertisementParser,
-  anonymous,
   answer,
   type MdnsMessage,
   type OutgoingPacket,
@@ -16,13 +15,10 @@ import {
   question,
   type ReceivedPacket,
 } from './mdns-message.ts'
-import { closeSocket, MDNS_GROUP, MDNS_HOP_LIMIT, MDNS_PORT, MdnsSender, sendPacket } from './mdns-sender.ts'
+import { closeSocket, MDNS_HOP_LIMIT, MDNS_PORT, MdnsSender, sendPacket } from './mdns-sender.ts'
 
 /** Where a packet came from. */
-export interface Sender extends Pick<RemoteInfo, 'address' | 'family'> {
-  /** Whether it is known to come from the local network. */
-  readonly isNear: boolean
-}
+export type Sender = Pick<RemoteInfo, 'address' | 'family'>
 
 /** One place to send to: all IPv4 interfaces, or the IPv6 interface with this zone. */
 export type Link = 'IPv4' | `%${string}`
@@ -42,8 +38,6 @@ export interface MdnsSocketsComponents {
   readonly log: Logger
   /** This node's current advertisement. */
   readonly advertise: () => Advertisement
-  /** Whether the next packet on this link may describe the machine. Never rejects. */
-  readonly mayDescribe: (link: Link, packet: 'query' | 'answer') => Promise<boolean>
   readonly onMessage: (message: MdnsMessage, from: Sender) => void
   /** Called every `intervalMs`. */
   readonly queryDue: () => void
@@ -52,38 +46,25 @@ export interface MdnsSocketsComponents {
 export type MdnsSocketsInit = Omit<MdnsLibraryInit, 'instance'>
 
 /**
- * Starts `@libp2p/mdns`, which sends a first query. On a machine with one IPv4 interface and a private address, its socket carries all
- * IPv4 traffic. The others are for what it cannot do: IPv6, further interfaces, and public addresses.
+ * Starts `@libp2p/mdns`, which sends a first query. On a machine with one IPv4 interface, its socket carries all
+ * IPv4 traffic. The others are for what it cannot do: IPv6 and further interfaces.
  */
 export async function openMdnsSockets(components: MdnsSocketsComponents, init: MdnsSocketsInit): Promise<MdnsSockets> {
-  const { log, advertise, mayDescribe, onMessage, queryDue } = components
+  const { log, advertise, onMessage, queryDue } = components
   const interfaces = mdnsInterfaces()
   const isInOwnSubnet = subnetsOf(interfaces.networks)
   const logError = (error: Error | undefined) => error && log.debug('mDNS socket error', { why: messageOf(error) })
   const read = advertisementParser((records) => library.discover(records))
-  const receive = (packet: ReceivedPacket, { address, family, port }: RemoteInfo, isNear: boolean) => {
+  const received = (packet: ReceivedPacket, { address, family, port }: RemoteInfo) => {
     if (packet.type === 'response' && port !== MDNS_PORT) return // RFC 6762, section 6.
+    // The sockets also get unicast from anywhere, so the source address is checked (RFC 6762, section 11).
+    if (!isPrivateHost(address) && !isInOwnSubnet(address)) return
     const message = parsePacket(packet, read)
-    if (message !== undefined) onMessage(message, { address, family, isNear })
-  }
-  const listen = (socket: MulticastDNS, isNear: (from: RemoteInfo) => boolean) => {
-    const received = (packet: ReceivedPacket, from: RemoteInfo) => receive(packet, from, isNear(from))
-    return socket.on('query', received).on('response', received).on('warning', logError).on('error', logError)
+    if (message !== undefined) onMessage(message, { address, family })
   }
 
-  const groupOnly = needsGroupSocket(interfaces)
-    ? listen(multicastDNS({ port: MDNS_PORT, ip: MDNS_GROUP, bind: MDNS_GROUP }), () => true)
-    : undefined
-  const overIpv6 =
-    interfaces.ipv6.length > 0
-      ? listen(openIpv6(interfaces.ipv6), ({ address }) => LINK_LOCAL.test(address))
-      : undefined
-  const received = (packet: ReceivedPacket, from: RemoteInfo) => {
-    if (groupOnly !== undefined) return
-    // This socket also gets unicast from anywhere, so the source address is checked (RFC 6762, section 11).
-    const isNear = isPrivateHost(from.address)
-    if (isNear || isInOwnSubnet(from.address)) receive(packet, from, isNear)
-  }
+  const overIpv6 = interfaces.ipv6.length > 0 ? openIpv6(interfaces.ipv6) : undefined
+  overIpv6?.on('query', received).on('response', received).on('warning', logError).on('error', logError)
   const library: MdnsLibrary = new MdnsLibrary(
     { addresses: () => advertise().addresses, received, queryDue },
     { ...init, instance: advertise().instance },
@@ -104,10 +85,6 @@ export async function openMdnsSockets(components: MdnsSocketsComponents, init: M
     else if (overIpv6 !== undefined)
       sendPacket(overIpv6, packet, { port: MDNS_PORT, address: `${GROUP_6}${link}` }).then(logError, logError)
   }
-  const advertiseOn = async (link: Link, kind: 'query' | 'answer') => {
-    const advertisement = (await mayDescribe(link, kind)) ? advertise() : anonymous(advertise())
-    if (!isClosed) send((kind === 'query' ? question : answer)(init.serviceTag, library.records(), advertisement), link)
-  }
   const links: readonly Link[] = [
     'IPv4',
     ...interfaces.ipv6.flatMap(({ zone, hasIpv4 }) => (hasIpv4 ? [] : [`%${zone}` as const])),
@@ -116,24 +93,14 @@ export async function openMdnsSockets(components: MdnsSocketsComponents, init: M
     links,
     isOutdated: () => JSON.stringify(mdnsInterfaces()) !== JSON.stringify(interfaces),
     ask: () => {
-      for (const link of links) advertiseOn(link, 'query').catch(logError)
+      for (const link of links) send(question(init.serviceTag, library.records(), advertise()), link)
     },
-    answer: (link) => void advertiseOn(link, 'answer').catch(logError),
+    answer: (link) => send(answer(init.serviceTag, library.records(), advertise()), link),
     close: async () => {
       isClosed = true
-      const own = [groupOnly, overIpv6].flatMap((socket) => (socket === undefined ? [] : [closeSocket(socket)]))
-      await Promise.all([library.stop(), sender?.close(), ...own])
+      await Promise.all([library.stop(), sender?.close(), overIpv6 && closeSocket(overIpv6)])
     },
   }
-}
-
-/**
- * A public subnet may be shared with strangers, as at a hosting provider. There only multicast proves that a sender is on the local
- * network, and a socket bound to the group receives nothing else. It never sends. Windows refuses such a bind.
- */
-function needsGroupSocket({ networks }: MdnsInterfaces): boolean {
-  const hasPublic = networks.some(({ family, address }) => family === 'IPv4' && !isPrivateHost(address))
-  return hasPublic && process.platform !== 'win32'
 }
 
 function openIpv6(interfaces: readonly Ipv6Interface[]): MulticastDNS {
@@ -161,5 +128,3 @@ function openIpv6(interfaces: readonly Ipv6Interface[]): MulticastDNS {
 }
 
 const GROUP_6 = 'ff02::fb'
-/** No router forwards such packets. */
-const LINK_LOCAL = /^fe[89ab]/i

@@ -3,27 +3,19 @@ import { networkInterfaces } from 'node:os'
 import { pause } from '../../base/async/repeat.ts'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
-import { ADDRESSES_PER_PEER_MAX, LOOK_FOR_PEERS_MS, PEERS_MAX } from '../../base/limits/limits.ts'
+import { ANSWERS_MS } from '../../base/limits/discovery-limits.ts'
+import { ADDRESSES_PER_PEER_MAX, LOOK_FOR_PEERS_MS } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import type { Random } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import { hostOf, hostPortOf } from './discovery-addresses.ts'
+import type { InviterAddress } from '../invite/dial-inviter.ts'
+import { hostOf } from './discovery-addresses.ts'
 import type { Dialer } from './discovery-dialer.ts'
-import { MdnsDiscovery, type MdnsDiscoveryComponents } from './discovery-mdns.ts'
+import { MdnsDiscovery } from './discovery-mdns.ts'
 import type { Advertisement, MdnsMessage } from './mdns-message.ts'
-import { type Link, openMdnsSockets, type Sender } from './mdns-sockets.ts'
-import type { DialCandidate } from './unreached-explanations.ts'
+import { openMdnsSockets, type Sender } from './mdns-sockets.ts'
+import { candidateOf } from './unreached-explanations.ts'
 import type { UnreachedPeers } from './unreached-peers.ts'
-
-/**
- * Hosts seen over mDNS multicast. Routers do not forward it, so they are on the local network whatever their address.
- */
-export type Neighbours = AgingMap<string, true>
-
-export function noNeighbours(): Neighbours {
-  return new AgingMap(PEERS_MAX)
-}
 
 export interface NeighbourhoodComponents {
   readonly clock: Clock
@@ -31,17 +23,16 @@ export interface NeighbourhoodComponents {
   readonly log: Logger
   readonly dialer: Pick<Dialer, 'found'>
   readonly unreached: UnreachedPeers
-  readonly neighbours: Neighbours
   /** The connected peers. */
   readonly connected: () => Pick<ReadonlySet<PeerId>, 'has' | 'size'>
   /** This node's current advertisement. */
   readonly advertise: () => Advertisement
-  /** Whether a packet sent on this link now reaches only trusted networks. */
-  readonly isTrustedLink: (link: Link) => Promise<boolean>
   /** Selects the addresses worth dialing from an untrusted list. */
   readonly dialable: (addresses: readonly string[]) => readonly string[]
   /** Dials an address and resolves with the id of the node there. */
   readonly peerAt: (address: string, signal: AbortSignal) => Promise<PeerId>
+  /** Called for a node with another key that may admit this one without a code. */
+  readonly onOtherMesh: (address: InviterAddress) => void
   /** Called once another machine is proven to have this node's identity. */
   readonly cloned: () => void
 }
@@ -61,12 +52,7 @@ export class Neighbourhood {
     this.#components = components
     this.#serviceTag = serviceTag
     const onMessage = (message: MdnsMessage, from: Sender) => this.#onMessage(message, from)
-    // The description only serves nodes that cannot connect, so the periodic queries are spared the check otherwise.
-    const mayDescribe = async (link: Link, packet: 'query' | 'answer') =>
-      (packet === 'answer' || components.unreached.hasUnconnected) && components.isTrustedLink(link)
-    const openSockets: MdnsDiscoveryComponents['openSockets'] = (parts, init) =>
-      openMdnsSockets({ ...parts, mayDescribe }, init)
-    this.#discovery = new MdnsDiscovery({ ...components, onMessage, openSockets }, { serviceTag })
+    this.#discovery = new MdnsDiscovery({ ...components, onMessage, openSockets: openMdnsSockets }, { serviceTag })
   }
 
   start(): Promise<void> {
@@ -79,8 +65,9 @@ export class Neighbourhood {
     await this.#running.ended()
   }
 
-  searchAgain(): void {
-    this.#discovery.restart()
+  /** Sends a query, which also carries this node's current advertisement. */
+  ask(): void {
+    this.#discovery.ask()
   }
 
   /** Sends a query, and waits until every node that answers has been dialed. */
@@ -100,20 +87,17 @@ export class Neighbourhood {
     return this.#discovery.isDeaf
   }
 
-  #onMessage({ service, isQuery, advertisement }: MdnsMessage, from: Sender): void {
-    const { dialer, unreached, neighbours, advertise, connected } = this.#components
-    if (isQuery && advertisement === undefined) return // A node's first query is anonymous; its answer follows.
+  #onMessage({ service, advertisement }: MdnsMessage, from: Sender): void {
+    const { dialer, unreached, advertise, connected, onOtherMesh } = this.#components
+    if (advertisement === undefined) return // A node's first query is anonymous; its answer follows.
     if (service !== this.#serviceTag) {
-      const peer = advertisement?.peer
-      if (peer !== undefined && connected().has(peer)) return // A late packet from before it joined.
-      unreached.heard(service, {
-        ...candidateOf(advertisement, hostPortOf(from.address, advertisement?.about.port)),
-        peer,
-      })
-      unreached.failed(service, 'other-key')
+      // The packet may be from before one of the two nodes changed its key.
+      if (connected().has(advertisement.peer) || advertisement.peer === advertise().peer) return
+      unreached.heardInOtherMesh(advertisement, from.address)
+      const { trusts, port } = advertisement.about
+      if (trusts !== undefined && port !== undefined) onOtherMesh({ host: from.address, port })
       return
     }
-    if (advertisement === undefined) return
     const { peer, about } = advertisement
     const self = advertise().peer
     const addresses = [...this.#dialable(advertisement), ...linkLocal(from, about.port)].slice(
@@ -126,11 +110,9 @@ export class Neighbourhood {
       this.#verifyDuplicate(advertisement, addresses)
       return
     }
-    if (from.isNear) for (const address of addresses) neighbours.set(hostOf(address), true)
-    const cannotReachUs = about.unreached.includes(self)
     unreached.heard(peer, {
-      ...candidateOf(advertisement, hostPortOf(hostOf(first), about.port)),
-      cannotReachUs,
+      ...candidateOf(advertisement, hostOf(first)),
+      cannotReachUs: about.unreached.includes(self),
     })
     dialer.found(peer, addresses)
   }
@@ -157,10 +139,7 @@ export class Neighbourhood {
       for (const address of addresses.filter((each) => !own.includes(hostOf(each)))) {
         const peer = await peerAt(address, this.#stopping.signal).catch(() => undefined) // Retried on its next message.
         if (peer !== advertisement.peer) continue
-        unreached.heard(
-          advertisement.instance,
-          candidateOf(advertisement, hostPortOf(hostOf(address), advertisement.about.port)),
-        )
+        unreached.heard(advertisement.instance, { ...candidateOf(advertisement, hostOf(address)), peer: undefined })
         unreached.failed(advertisement.instance, 'same-identity')
         return cloned()
       }
@@ -168,14 +147,6 @@ export class Neighbourhood {
     }
     this.#running.track(verify())
   }
-}
-
-/** Answers are sent within 120 ms. */
-const ANSWERS_MS = 300
-
-function candidateOf(advertisement: Advertisement | undefined, address: string): DialCandidate {
-  const { name, version, firewall, port } = advertisement?.about ?? {}
-  return { address, name, version, firewall, port, cannotReachUs: false }
 }
 
 /** The packet's link-local source address, which may be the only address that the node has. */

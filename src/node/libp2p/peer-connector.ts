@@ -5,7 +5,8 @@ import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { DIAL_MS } from '../../base/limits/limits.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import { hostOf, hostPortOf } from './discovery-addresses.ts'
+import type { InviterAddress } from '../invite/dial-inviter.ts'
+import { hostOf, hostPortOf, portIn } from './discovery-addresses.ts'
 import { peerIdOf } from './peer-id.ts'
 import type { UnreachedPeers } from './unreached-peers.ts'
 
@@ -13,6 +14,8 @@ export interface PeerConnectorComponents {
   readonly clock: Clock
   readonly node: Pick<Libp2p, 'dial' | 'peerId'>
   readonly unreached: Pick<UnreachedPeers, 'heard' | 'failed' | 'reached'>
+  /** Called for a static peer that has another key. */
+  readonly onOtherMesh: (address: InviterAddress) => void
 }
 
 /** Dials peers, and records the reason when a dial fails. */
@@ -46,7 +49,7 @@ export class PeerConnector {
 
   /** Being configured counts as evidence that a peer exists, like an mDNS announcement. */
   #expect(address: string): void {
-    const port = Number(/\/tcp\/(\d+)/.exec(address)?.[1])
+    const port = portIn(address)
     const unknown = { name: undefined, version: undefined, firewall: undefined, port, cannotReachUs: false }
     this.#components.unreached.heard(address, { ...unknown, address: hostPortOf(hostOf(address), port) })
   }
@@ -56,7 +59,7 @@ export class PeerConnector {
     { peer, reportAs = '' }: { readonly peer: PeerId | undefined; readonly reportAs: string | undefined },
     signal: AbortSignal,
   ): Promise<PeerId> {
-    const { clock, node, unreached } = this.#components
+    const { clock, node, unreached, onOtherMesh } = this.#components
     const suffix = peer === undefined ? '' : `/p2p/${peer}`
     const targets = addresses.map((address) => multiaddr(`${address}${suffix}`))
     let isOpen = false
@@ -70,14 +73,12 @@ export class PeerConnector {
       return peerIdOf(connection.remotePeer)
     } catch (error) {
       if (messageOf(error).includes('dial self')) return peerIdOf(node.peerId)
-      if (error instanceof Error && error.name === 'DialDeniedError') {
-        unreached.failed(peer ?? '', 'untrusted-network')
-        throw error
-      }
       const isOther = messageOf(error).includes(OTHER_PROLOGUE)
       const reasons = peer === undefined ? STATIC_REASONS : DISCOVERED_REASONS
       const reason = isOther ? reasons.other : isOpen ? 'no-answer' : (this.#localFault(error) ?? reasons.silent)
       if (!signal.aborted) unreached.failed(reportAs, reason)
+      const [first = ''] = addresses
+      if (reason === STATIC_REASONS.other) onOtherMesh({ host: hostOf(first), port: portIn(first) })
       throw isOther ? new Error('it has a different mesh key or an incompatible version', { cause: error }) : error
     }
   }

@@ -10,7 +10,7 @@ import { hostOf } from './discovery-addresses.ts'
 export const REACH_PROTOCOL = '/hybridgrid/reach/1.0.0'
 
 const PORT_BYTES = 2
-/** Several peers are asked: the first versions lack the protocol, and a peer may be blocked by its own firewall. */
+/** Several peers are asked, because a peer may be blocked by its own firewall. */
 const ASKED_MAX = 3
 
 /** Tests whether the requester accepts connections on the given port. Only its own source address is ever dialed. */

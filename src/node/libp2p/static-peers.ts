@@ -31,8 +31,6 @@ export interface StaticPeersComponents {
   readonly dialStatic: (address: string, reportAs: string | undefined, signal: AbortSignal) => Promise<PeerId>
   /** The IP addresses of a name. Rejects with the code ENOTFOUND if it has none. */
   readonly resolve: (name: PeerName) => Promise<readonly string[]>
-  /** Receives the addresses that a name stands for from now on, before they are dialed. */
-  readonly resolved: (name: string, addresses: readonly string[]) => void
   /** Reports a name that has no address. */
   readonly unresolved: (name: string) => void
 }
@@ -86,7 +84,7 @@ export class StaticPeers {
 
   /** Keeps the targets of a name equal to its addresses. A peer whose address is removed stays connected. */
   async #follow(given: string, name: PeerName): Promise<void> {
-    const { clock, random, resolved } = this.#components
+    const { clock, random } = this.#components
     for (let attempt = 0; ; attempt++) {
       const addresses = await this.#resolve(given, name, attempt)
       this.#stopping.signal.throwIfAborted()
@@ -95,7 +93,6 @@ export class StaticPeers {
         const kept = this.#targetsOf(given).map(({ address }) => address)
         const fresh = [...addresses].filter((address) => !kept.includes(address))
         const added = sample(random, fresh, PEERS_WANTED - kept.length)
-        resolved(given, [...kept, ...added])
         for (const address of added) this.#addTarget(given, address)
       }
       const restMs = this.#targetsOf(given).length > 0 ? RESOLVE_INTERVAL_MS : redialDelayMs(attempt, random)

@@ -1,13 +1,15 @@
-import { type NetworkStatus, untrustedAdvice } from '../../status/networks.ts'
+import { isOlder, minorRelease } from '../../base/data/versions.ts'
 import { DEAF, KEPT_OUT, type UnreachedPeer, type UnreachedReason } from '../../status/unreached.ts'
 import { type Firewall, mdnsAdvice, peerPortAdvice, portAdvice } from '../machine/firewall.ts'
 import { DISCOVERY_FAULTS, type DiscoveryState } from './discovery.ts'
+import { hostPortOf } from './discovery-addresses.ts'
+import type { Advertisement, CodeState } from './mdns-message.ts'
 
 /** What is known about a peer before connecting to it. */
 export interface DialCandidate {
   /** As users write it: `192.168.1.5:9000`. */
   readonly address: string
-  /** The peer id that a node of another mesh advertises. */
+  /** The peer id that it advertises. */
   readonly peer?: string | undefined
   readonly name: string | undefined
   readonly version: string | undefined
@@ -15,6 +17,12 @@ export interface DialCandidate {
   readonly port: number | undefined
   /** The peer advertises that it cannot connect to this node. */
   readonly cannotReachUs: boolean
+  readonly code?: CodeState | undefined
+}
+
+export function candidateOf({ peer, about }: Advertisement, host: string): DialCandidate {
+  const { name, version, firewall, port, code } = about
+  return { address: hostPortOf(host, port), peer, name, version, firewall, port, code, cannotReachUs: false }
 }
 
 /** The facts about this node needed to explain a failed connection. */
@@ -22,9 +30,6 @@ export interface LocalNodeInfo {
   readonly version: string
   readonly port: number
   readonly firewall: Firewall
-  readonly hasKey: boolean
-  /** Absent if every network is trusted. */
-  readonly networks?: readonly NetworkStatus[] | undefined
 }
 
 /** Explains why a peer cannot be reached, and what to do about it. */
@@ -43,7 +48,7 @@ export function explainClosed({
   port,
   firewall,
   version,
-}: Omit<LocalNodeInfo, 'hasKey'> & { readonly name: string }): UnreachedPeer {
+}: LocalNodeInfo & { readonly name: string }): UnreachedPeer {
   return {
     reason: KEPT_OUT,
     name,
@@ -56,7 +61,7 @@ export function explainClosed({
 
 /** Explains why this node's mDNS queries do not loop back. `state` comes from a probe in the node's own process. */
 export function explainBlockedMdns(
-  { name, port, firewall, version }: Omit<LocalNodeInfo, 'hasKey'> & { readonly name: string },
+  { name, port, firewall, version }: LocalNodeInfo & { readonly name: string },
   state: DiscoveryState,
 ): readonly UnreachedPeer[] {
   const node = { reason: DEAF, name, version, address: String(port) }
@@ -74,6 +79,20 @@ export const FIREWALL_ADVICE = {
   'open-port': (how: string) => `open the port: ${how}`,
   'allow-mdns': (how: string) => `allow mDNS: ${how}; or add a peer with \`--peer HOST:9000\``,
 } as const
+
+/** How a nearby machine and this one form a mesh. The tests follow each piece by its name. */
+export const JOIN_ADVICE = {
+  invite: 'to add it, run `hg mesh invite` here and `hg mesh join CODE` there',
+  'enter-code': 'it is inviting machines; to join it, run `hg mesh join CODE` here, with the code that it shows',
+} as const
+
+function explainVersion(candidate: DialCandidate, local: LocalNodeInfo): Pick<UnreachedPeer, 'problem' | 'hint'> {
+  const { address, name = address, version } = candidate
+  return {
+    problem: `${name} runs ${version ?? 'another version'}, and this machine ${local.version}`,
+    hint: `upgrade ${version !== undefined && isOlder(local.version, version) ? 'this machine' : name}`,
+  }
+}
 
 const DENIED = DISCOVERY_FAULTS['local-network-denied']
 
@@ -103,28 +122,19 @@ export const EXPLANATIONS: { readonly [Reason in UnreachedReason]: Explain } = {
     problem: `${who} accepts connections but does not answer as a node`,
     hint: 'check `hg node logs` on that machine, and restart its node',
   }),
-  refused: (who) => ({
-    problem: `${who} refuses this node: without a mesh key, it admits only the networks that it trusts, and a container’s bridge or a VPN is a separate network`,
-    hint: 'give both the same mesh key, or run `hg network trust` on that machine',
+  'other-version': (_who, candidate, local) => explainVersion(candidate, local),
+  'other-key-or-version': (who, { address }, { version }) => ({
+    problem: `${who} has another mesh key, or another version than ${minorRelease(version)}`,
+    hint: `to join its mesh, run \`hg mesh invite\` there and \`hg mesh join CODE --peer ${address}\` here; if the two have the same key, install the same version on both`,
   }),
-  'other-version': (who, { version }, local) => ({
-    problem: `${who} runs ${version === undefined ? 'another version' : `version ${version}`}, which this node (${local.version}) cannot work with`,
-    hint: 'install the same version on both',
-  }),
-  'other-key-or-version': (who, _candidate, { version }) => ({
-    problem: `${who} has another mesh key, or a version that this node (${version}) cannot work with`,
-    hint: 'run `hg mesh invite` on one and `hg mesh join CODE` on the other, or copy `mesh.key`; if they have the same key, install the same version on both',
-  }),
-  'other-key': (who, _candidate, { hasKey }) => ({
-    problem: `${who} is in another mesh: ${hasKey ? 'it does not have the mesh key of this node' : 'it has a mesh key, and this node has none'}`,
-    hint: hasKey
-      ? 'to join the two, run `hg mesh invite` on this machine and `hg mesh join CODE` on the other, or copy `mesh.key` to it'
-      : 'to join it, run `hg mesh invite` on that machine and `hg mesh join CODE` on this one, or copy its `mesh.key`',
-  }),
-  'untrusted-network': (who, _candidate, { networks = [] }) => ({
-    problem: `${who} is ignored, because it is on a network that this node does not trust`,
-    hint: untrustedAdvice(networks),
-  }),
+  'other-key': (who, candidate, local) => {
+    const { version = local.version, code } = candidate
+    const hint = code === 'valid' ? JOIN_ADVICE['enter-code'] : JOIN_ADVICE.invite
+    if (minorRelease(version) === minorRelease(local.version))
+      return { problem: `${who} has not joined this mesh`, hint }
+    const mismatch = explainVersion(candidate, local)
+    return { problem: `${mismatch.problem}; it has not joined this mesh`, hint: `${mismatch.hint}; then, ${hint}` }
+  },
   'same-identity': (who) => ({
     problem: `${who} has the same identity as this node: a disk or a state directory was copied`,
     hint: 'this node will generate a new identity as soon as it is idle',

@@ -14,7 +14,7 @@ import {
   ROTATE_PROTOCOL,
   type RotateOutcome,
 } from '../../protocols/key-rotation.ts'
-import { type Mesh, MeshError, type MeshSession, type PeerId } from '../../protocols/mesh.ts'
+import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import type { Delivery, RotationReport } from '../../status/rotation.ts'
 import { MESH_KEY_BYTES, readMeshKey, replaceMeshKey } from '../settings/mesh-key.ts'
 
@@ -64,7 +64,6 @@ async function sendKey(
       return reply?.outcome ?? 'unanswered'
     })
   } catch (error) {
-    if (error instanceof MeshError && error.reason.code === 'MESH_PROTOCOL_UNKNOWN') return 'unsupported'
     log.warn('a member did not confirm the new mesh key', { peer, why: messageOf(error) })
     return 'unanswered'
   }

@@ -26,7 +26,7 @@ export function misnamedFile(path: string): string | undefined {
   return found && join(dirname(path), found)
 }
 
-/** Throws `SettingsError` if a missing file exists under a wrong name. Ignoring it could leave a private mesh open. */
+/** Throws `SettingsError` if a missing file exists under a wrong name. Ignoring it could put the node into another mesh. */
 export function refuseMisnamed(path: string): void {
   const found = misnamedFile(path)
   if (found === undefined) return

@@ -64,6 +64,7 @@ export function createProvenance(components: ProvenanceComponents): Provenance {
     board.accuse(distrusted.history().flatMap(({ peer, quarantined }) => (quarantined ? [peer] : [])))
 
   if (distrusted.isUnreadable) rules.allowOnly(mesh.self)
+  rules.release(mesh.self)
   update()
   board.subscribe(update)
   distrusted.subscribe(({ quarantined }) => {
@@ -83,6 +84,7 @@ export function createProvenance(components: ProvenanceComponents): Provenance {
     joined: (id) => {
       names.learn({ id, name: peers.get(id)?.announcement.name ?? id })
       seen(id)
+      rules.release(id)
       exchange.tell(id)
     },
   })
@@ -129,13 +131,17 @@ const NAMES_MAX = 1_024
 
 const isSaved = list(fields({ id: isNodeId, name: isNodeName, seenAt: added(number) }), NAMES_MAX)
 
+export function storedPeerNames(file: StateFile): readonly (Producer & SeenPeer)[] {
+  return decodeAs(isSaved, file.read()) ?? []
+}
+
 /** The names of machines that this node has met or has used results of, so that they can be named while they are off. */
 class PeerNames {
   readonly #saved: SavedState
   readonly #names = new Map<string, Producer & SeenPeer>()
 
   constructor(components: SavedStateComponents) {
-    for (const peer of decodeAs(isSaved, components.file.read()) ?? []) this.#names.set(peer.id, peer)
+    for (const peer of storedPeerNames(components.file)) this.#names.set(peer.id, peer)
     this.#saved = new SavedState(components, () => encode([...this.#names.values()]))
   }
 

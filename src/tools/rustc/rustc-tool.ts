@@ -71,7 +71,6 @@ function planCrate(components: RustcComponents, crate: Crate, observed: Observed
     kind: 'action',
     subject: subjectOf(command.source, 'rustc'),
     isCompile: true,
-    runsResults: true,
     action: {
       // The first output shows that a compile succeeded, and rustc writes the dependency file even if it fails.
       command: { toolchain: toolchain.id, args, cwd, env: [], outputs: command.outputs.toReversed() },
@@ -127,5 +126,5 @@ function untouchedCrate({ hello }: Call, obstacle: Obstacle): Untouched {
   const isCompile = obstacle.reason !== 'not-a-compile'
   const source = hello.args.find((arg) => arg.endsWith('.rs'))
   const subject = isCompile && source !== undefined ? subjectOf(source, 'rustc') : hello.tool
-  return { kind: 'untouched', subject, isCompile, runsResults: isCompile, ...obstacle, light: source === undefined }
+  return { kind: 'untouched', subject, isCompile, ...obstacle, light: source === undefined }
 }

@@ -21,7 +21,15 @@ export async function startLoopbackPair(): Promise<LoopbackPair> {
   const create = (name: string, peers: readonly string[]) =>
     createLibp2pMesh(
       { clock: systemClock, random: systemRandom, log: silentLog },
-      { keyFile: join(folder, name), host: '127.0.0.1', port: 0, mdns: false, peers, meshKey: undefined, about: ABOUT },
+      {
+        keyFile: join(folder, name),
+        host: '127.0.0.1',
+        port: 0,
+        mdns: false,
+        peers,
+        meshKey: Buffer.alloc(32),
+        about: ABOUT,
+      },
     )
   const a = await create('a', [])
   await a.start()

@@ -7,12 +7,11 @@ import { SHIPPING_TEXTS } from '../../../src/cli/shipping-hints.ts'
 import { NO_DOWNLOADS, NO_UPLOADS, STORAGE_CAUSES } from '../../../src/cli/storage-causes.ts'
 import { STORAGE_PROBLEMS } from '../../../src/cli/storage-notices.ts'
 import { DISCOVERY_FAULTS } from '../../../src/node/libp2p/discovery.ts'
-import { EXPLANATIONS, FIREWALL_ADVICE } from '../../../src/node/libp2p/unreached-explanations.ts'
+import { EXPLANATIONS, FIREWALL_ADVICE, JOIN_ADVICE } from '../../../src/node/libp2p/unreached-explanations.ts'
 import { SAFETY_ADVICE } from '../../../src/node/node-safety.ts'
 import { COMMAND_REASONS } from '../../../src/status/command-listing.ts'
 import { CHANGE_ADVICE } from '../../../src/status/explanation/change-advice.ts'
 import { OBSTACLES } from '../../../src/status/explanation/machines.ts'
-import { NETWORK_ADVICE } from '../../../src/status/networks.ts'
 import { KEEP_OPTIONS, MISSES, UNCACHED_LINK } from '../../../src/status/reasons.ts'
 import { UNCACHED } from '../../../src/status/uncached-reasons.ts'
 import {
@@ -44,7 +43,7 @@ const PEER = {
   port: 9000,
   cannotReachUs: false,
 }
-const SELF = { version: ANYTHING, port: 9000, firewall: 'ufw', hasKey: false } as const
+const SELF = { version: ANYTHING, port: 9000, firewall: 'ufw' } as const
 
 const TABLES: Table<Table<string | undefined>> = {
   summary: sentences(SUMMARY_ADVICE),
@@ -75,7 +74,7 @@ const TABLES: Table<Table<string | undefined>> = {
     ...sentences(COMPATIBLE_ADVICE),
     'install-clang': COMPATIBLE_ADVICE['install-clang'](`\`sudo apt install ${ANYTHING}`),
   },
-  network: sentences(NETWORK_ADVICE),
+  join: sentences(JOIN_ADVICE),
   firewall: sentences(FIREWALL_ADVICE),
   discovery: mapped(DISCOVERY_FAULTS, ({ hint }) => hint),
   unreached: mapped(EXPLANATIONS, (explain) => explain(ANYTHING, PEER, SELF).hint.replace(`${PEER.port}`, ANYTHING)),

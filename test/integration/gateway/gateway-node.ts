@@ -8,7 +8,9 @@ import { startNode } from '../../../src/node/node.ts'
 import type { RunningNode } from '../../../src/node/running-node.ts'
 import { resolveSettings } from '../../../src/node/settings/settings.ts'
 import { bringKnownCompilers } from '../../lab/known-compilers.ts'
+import { makeMember } from '../../lab/mesh-member.ts'
 import { nodesReady } from '../../lab/nodes.ts'
+import { PLAIN_MEMBERSHIP } from '../../lab/plain-membership.ts'
 import { STARTS_NO_BUILDS } from '../../lab/starts-no-builds.ts'
 import { undo } from '../undo.ts'
 
@@ -29,6 +31,7 @@ export async function startGatewayNode(
 ): Promise<GatewayNode> {
   const home = homeOfAnother ?? (await folderOf(t))
   bringKnownCompilers(home)
+  makeMember(home)
   const settings = resolveSettings({
     flags: { name: 'gateway', port: '0', 'http-port': '0', slots: '0', mdns: false, ...flags },
     env: { HG_LOOKUP_GRACE_MS: '10000' },
@@ -45,6 +48,7 @@ export async function startGatewayNode(
     version: '0.0.0',
     renewsIdentity: false,
     builds: STARTS_NO_BUILDS,
+    membership: PLAIN_MEMBERSHIP,
   })
   undo(t, () => node.stop())
   return { ...node, home }

@@ -6,6 +6,7 @@ import type { JobStatus } from '../../../src/status/job-listing.ts'
 import { mustRun, type Running, startCommand } from '../../lab/command.ts'
 import { bringKnownCompilers, keepKnownCompilers } from '../../lab/known-compilers.ts'
 import { IS_LARGE_MACHINE, SIXTEEN_CORES } from '../../lab/large-machine.ts'
+import { makeMember } from '../../lab/mesh-member.ts'
 import { jobsOfBuild, nodeListens, nodesReady, toolchainsFetched } from '../../lab/nodes.ts'
 import { RUNNER_ENVIRONMENT } from '../../lab/runner-environment.ts'
 import { withoutCompilers } from '../../lab/without-compilers.ts'
@@ -64,6 +65,7 @@ async function startMesh(
     const home = join(folder, name)
     mkdirSync(home)
     bringKnownCompilers(home)
+    makeMember(home)
     homes.push(home)
     if (hasKey) writeFileSync(join(home, 'mesh.key'), key, { mode: 0o600 })
     nodes.push(

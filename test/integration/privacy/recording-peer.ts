@@ -4,6 +4,7 @@ import { systemClock as clock } from '../../../src/base/clock.ts'
 import type { Sha256Hex } from '../../../src/base/data/digest.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import { systemRandom } from '../../../src/base/random.ts'
+import { packageVersion } from '../../../src/cli/package-folder.ts'
 import { createLibp2pMesh } from '../../../src/node/libp2p/libp2p-mesh.ts'
 import { ACTIVITY_PROTOCOL, type ActivityRequest, encodeActivityRequest } from '../../../src/protocols/activity.ts'
 import { ANNOUNCE_PROTOCOL, type Announcement } from '../../../src/protocols/announcement.ts'
@@ -21,6 +22,7 @@ import type { MeshSession } from '../../../src/protocols/mesh.ts'
 import { isNoticeOffer, NOTICES_PROTOCOL } from '../../../src/protocols/notices.ts'
 import { PROGRAM_PROTOCOL } from '../../../src/protocols/program.ts'
 import { receiveJson } from '../../../src/status/json-answer.ts'
+import { MEMBER_KEY } from '../../lab/mesh-member.ts'
 
 const FRAME_MAX_BYTES = 4 << 20
 const ANNOUNCE_EVERY_MS = 200
@@ -38,7 +40,7 @@ export type RecordingPeer = Awaited<ReturnType<typeof startRecordingPeer>>
 
 /** A peer with free slots, a cache and the compilers of the node that it meets. It records every request and does no work. */
 export async function startRecordingPeer(keyFile: string) {
-  const about = { name: 'recorder', version: '0.3.0' }
+  const about = { name: 'recorder', version: packageVersion }
   const mesh = await createLibp2pMesh(
     { clock, random: systemRandom, log: silentLog },
     {
@@ -47,7 +49,7 @@ export async function startRecordingPeer(keyFile: string) {
       port: 0,
       mdns: false,
       peers: [],
-      meshKey: undefined,
+      meshKey: Buffer.from(MEMBER_KEY, 'hex'),
       about: { ...about, firewall: 'iptables' },
     },
   )

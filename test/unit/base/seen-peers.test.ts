@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PEER_REMEMBERED_MS } from '../../../src/base/limits/discovery-limits.ts'
-import { silentLog } from '../../../src/base/log.ts'
 import { expirePeers, type SeenPeer } from '../../../src/base/state/seen-peers.ts'
-import { NOTHING_TRUSTED, type StoredTrust } from '../../../src/node/networks/trust-file.ts'
-import { TrustList } from '../../../src/node/networks/trust-list.ts'
 
 test('a peer that is present stays however old its entry is, and one that has long been gone is removed', () => {
   const peers = new Map(['desk', 'runner'].map((id) => [id, { seenAt: 0 }]))
@@ -18,17 +15,4 @@ test('an entry of an older version counts as seen now', () => {
   const peers = new Map<string, SeenPeer>([['desk', {}]])
   expirePeers(peers, [], 2 * PEER_REMEMBERED_MS)
   assert.deepEqual([...peers], [['desk', { seenAt: 2 * PEER_REMEMBERED_MS }]])
-})
-
-test('a departed peer leaves the stored list of known peers, also across restarts', async () => {
-  let stored: StoredTrust = { ...NOTHING_TRUSTED, peers: ['desk', 'runner'].map((id) => ({ id, network: 'home' })) }
-  const save = async (trust: StoredTrust) => {
-    stored = trust
-  }
-  for (const now of [0, PEER_REMEMBERED_MS]) {
-    const list = new TrustList({ log: silentLog, store: { load: () => stored, save } })
-    list.seen(['desk'], now)
-    await list.saved()
-  }
-  assert.deepEqual(stored.peers, [{ id: 'desk', network: 'home', seenAt: PEER_REMEMBERED_MS }])
 })

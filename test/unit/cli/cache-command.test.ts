@@ -26,7 +26,6 @@ const unused = (): never => assert.fail('not asked for')
 function asked(cache: Cache | undefined): AskAgent {
   if (cache === undefined) return async () => undefined
   const toolchains = { unidentified: unused, noteInterest: unused, identifyAll: unused, isListed: unused }
-  const neighbours = { unreached: unused, look: unused }
   const history = new History({
     clock: systemClock,
     log: silentLog,
@@ -50,7 +49,7 @@ function asked(cache: Cache | undefined): AskAgent {
     jobs: new JobLog(),
     cache,
     toolchains,
-    neighbours,
+    lookAround: unused,
     ahead: undefined,
     builds: STARTS_NO_BUILDS,
     stop: unused,

@@ -8,7 +8,7 @@ const DAY_MS = 86_400_000
 const NOW = 100 * DAY_MS
 
 function member(id: string, name: string, more: Partial<KnownMember> = {}): KnownMember {
-  return { id, name, first: { name, at: NOW - 30 * DAY_MS }, online: true, blocked: false, ...more }
+  return { id, name, first: { name, at: NOW - 30 * DAY_MS }, online: true, blocked: false, excluded: false, ...more }
 }
 
 const ids = (members: readonly KnownMember[]) => members.map(({ id }) => id).sort()
@@ -47,16 +47,18 @@ test('the list shows a new identity, a borrowed name and a changed name', () => 
 })
 
 test('the report says why each machine still needs an invitation, and leaves out the excluded ones', () => {
-  const members = [member('a', 'desk'), member('b', 'old'), member('c', 'mac', { online: false }), member('d', 'lost')]
-  const report = reportText(planRotation(members, ['lost']), [
-    { id: 'a', outcome: 'accepted' },
-    { id: 'b', outcome: 'unsupported' },
-  ])
+  const members = [
+    member('a', 'desk'),
+    member('b', 'old', { online: false, version: '0.9.0' }),
+    member('c', 'mac', { online: false }),
+    member('d', 'lost'),
+  ]
+  const report = reportText(planRotation(members, ['lost']), [{ id: 'a', outcome: 'accepted' }])
   assert.deepEqual(report.split('\n'), [
     'replaced the mesh key on this machine and on desk',
     '2 machines still need an invitation:',
-    '  old  its version is older than 0.4.0',
     '  mac  it is offline',
+    '  old  it runs 0.9.0; upgrade it first',
     '',
   ])
 })

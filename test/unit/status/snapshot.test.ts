@@ -27,7 +27,6 @@ const FACTS: NodeFacts = {
   startedAt: 1,
   port: 9000,
   httpHost: '127.0.0.1',
-  meshOpen: true,
   mdns: true,
   leavesWhenIdle: false,
   sandboxMissing: null,

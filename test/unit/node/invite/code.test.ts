@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parseInviterAddress } from '../../../../src/cli/commands/mesh-join.ts'
+import { parseInviterAddress } from '../../../../src/cli/nodes/join-with-code.ts'
 import { formatCode, newCode, parseCode, preSharedKey } from '../../../../src/node/invite/code.ts'
 import { SimRandom } from '../../../sim/random.ts'
 

@@ -40,15 +40,15 @@ for (const kind of ['monotonic', 'wall'] as const) {
   test(`an invitation expires, and is later forgotten, if only the ${kind} clock advances`, async () => {
     const { time, clock } = manualClock()
     const invitations = new Invitations({ clock, random: new SimRandom(1) })
-    const [early, late] = [await invitations.issue(), await invitations.issue()]
+    assert.equal(invitations.state, undefined)
+    const { id } = await invitations.issue()
     time[kind] = INVITATION_VALID_MS - 1
-    assert.equal(invitations.find(early.id)?.redeem(), 'accepted')
+    assert.equal(invitations.state, 'valid')
     time[kind] = INVITATION_VALID_MS
-    assert.equal(invitations.find(early.id)?.redeem(), 'used')
-    assert.equal(invitations.find(late.id)?.redeem(), 'expired')
-    assert.equal(invitations.isEmpty, false)
+    assert.equal(invitations.find(id)?.ageMs(), INVITATION_VALID_MS)
+    assert.equal(invitations.state, 'expired')
     time[kind] = INVITATION_KEPT_MS
-    assert.equal(invitations.find(late.id), undefined)
-    assert.equal(invitations.isEmpty, true)
+    assert.equal(invitations.find(id), undefined)
+    assert.equal(invitations.state, undefined)
   })
 }

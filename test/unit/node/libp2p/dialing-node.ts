@@ -20,7 +20,6 @@ export function node({ answerMs = 0 } = {}) {
   const calls: { readonly at: number; readonly addresses: readonly string[] }[] = []
   /** The static peers that the user would be told of, once for each failure. */
   const reported: string[] = []
-  const named = new Map<string, readonly string[]>()
   const dial = async (addresses: readonly string[], peer: PeerId | undefined) => {
     calls.push({ at: clock.now(), addresses })
     if (answerMs > 0) await clock.sleep(answerMs)
@@ -47,8 +46,7 @@ export function node({ answerMs = 0 } = {}) {
       if (typeof answer === 'string') throw Object.assign(new Error(answer), { code: answer })
       return answer
     },
-    resolved: (name, addresses) => named.set(name, addresses),
     unresolved: (name) => reported.push(name),
   })
-  return { clock, dialer, connected, up, names, calls, reported, named }
+  return { clock, dialer, connected, up, names, calls, reported }
 }

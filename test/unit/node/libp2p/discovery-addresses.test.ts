@@ -7,7 +7,8 @@ import {
   AddressError,
   announcedAddresses,
   dialableAddresses,
-  isNearby,
+  hostOf,
+  isPrivateHost,
   parsePeerAddress,
   withoutPeer,
 } from '../../../../src/node/libp2p/discovery-addresses.ts'
@@ -52,13 +53,13 @@ suite('the address of a peer, as people write it', () => {
 
 suite('strangers may make us call what is nearby', () => {
   for (const host of ['ip4/10.1.2.3', 'ip4/172.31.0.1', 'ip4/192.168.0.1', 'ip4/169.254.1.1', 'ip4/100.64.0.1']) {
-    test(`${host} is`, () => assert.equal(isNearby(multiaddr(`/${host}/tcp/1`)), true))
+    test(`${host} is`, () => assert.equal(isPrivateHost(hostOf(`/${host}/tcp/1`)), true))
   }
   for (const host of ['ip4/127.0.0.1', 'ip6/::1', 'ip6/fd00::1', 'ip6/fe80::1']) {
-    test(`${host} is`, () => assert.equal(isNearby(multiaddr(`/${host}/tcp/1`)), true))
+    test(`${host} is`, () => assert.equal(isPrivateHost(hostOf(`/${host}/tcp/1`)), true))
   }
   for (const host of ['ip4/8.8.8.8', 'ip4/172.32.0.1', 'ip4/100.128.0.1', 'ip6/2001:db8::1', 'dns/localhost']) {
-    test(`${host} is not`, () => assert.equal(isNearby(multiaddr(`/${host}/tcp/1`)), false))
+    test(`${host} is not`, () => assert.equal(isPrivateHost(hostOf(`/${host}/tcp/1`)), false))
   }
 })
 

@@ -163,10 +163,10 @@ test('waits are doubled up to a bound, and spread by a quarter to both sides', (
 })
 
 test('meshes with different keys use different service names, which do not reveal the key', () => {
-  const [open, one, other] = [undefined, Buffer.alloc(32, 1), Buffer.alloc(32, 2)].map(mdnsServiceTag)
-  assert.equal(new Set([open, one, other]).size, 3)
+  const [one, other] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)].map(mdnsServiceTag)
+  assert.notEqual(one, other)
   assert.equal(mdnsServiceTag(Buffer.alloc(32, 1)), one)
-  assert.match(open ?? '', /^_hg-[0-9a-f]{12}\._udp\.local$/)
+  assert.match(one ?? '', /^_hg-[0-9a-f]{12}\._udp\.local$/)
 })
 
 test('a small mesh is searched often; in a large one all together ask twice a second', () => {

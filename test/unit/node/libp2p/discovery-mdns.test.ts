@@ -8,14 +8,14 @@ import type { MdnsSocketsComponents, Sender } from '../../../../src/node/libp2p/
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
-const TAG = mdnsServiceTag(undefined)
+const TAG = mdnsServiceTag(Buffer.alloc(32))
 const SELF: Advertisement = {
   instance: 'self',
   peer: 'self' as PeerId,
   addresses: ['/ip4/10.0.0.1/tcp/9000'],
   about: { name: 'self', version: '1.0.0', port: 9000, firewall: 'ufw', unreached: [] },
 }
-const LAN: Sender = { address: '10.0.0.2', family: 'IPv4', isNear: true }
+const LAN: Sender = { address: '10.0.0.2', family: 'IPv4' }
 
 /** A started discovery over sockets that record the simulated time of each packet. */
 async function started(peers: number) {
@@ -91,7 +91,7 @@ test('a query that comes back only over an IPv6 tunnel does not prove that the L
   const { discovery, network } = await started(0)
   const own = { service: TAG, isQuery: true, advertisement: SELF }
   discovery.ask()
-  network.heard(own, { address: 'fe80::1%utun0', family: 'IPv6', isNear: true })
+  network.heard(own, { address: 'fe80::1%utun0', family: 'IPv6' })
   assert.equal(discovery.isDeaf, true)
   network.heard(own, LAN)
   assert.equal(discovery.isDeaf, false)

@@ -17,13 +17,21 @@ import type { PeerId } from '../../../../src/protocols/mesh.ts'
 
 const PEER = '12D3KooWJQPRbQLoa5eQHVKPF3ErPRoSbvJv7Pytzz693p6F6iMG' as PeerId
 const ADDRESS = '/ip4/192.168.7.9/tcp/9000'
-const TAG = mdnsServiceTag(undefined)
+const TAG = mdnsServiceTag(Buffer.alloc(32))
 
 const TELLING: Advertisement = {
   instance: 'a1b2',
   peer: PEER,
   addresses: [`${ADDRESS}/p2p/${PEER}`],
-  about: { name: 'box', version: '1.2.3', port: 9000, firewall: 'ufw', unreached: [PEER] },
+  about: {
+    name: 'box',
+    version: '1.2.3',
+    port: 9000,
+    firewall: 'ufw',
+    code: 'valid',
+    trusts: 'network',
+    unreached: [PEER],
+  },
 }
 
 /** A packet as it comes from the network: texts are bytes there. */
@@ -100,7 +108,7 @@ test('a repeated packet is not parsed again, and a changed one is', () => {
   assert.equal(hear(answerOf({ ...TELLING, about: { ...TELLING.about, port: 9001 } }))?.advertisement?.about.port, 9001)
 })
 
-test('version 0.1 understands our answer, and we understand its', () => {
+test('a plain @libp2p/mdns understands our answer, and we understand its', () => {
   const old = stockNode([])
   const found: unknown[] = []
   old.addEventListener('peer', ({ detail }) => found.push([detail.id.toString(), detail.multiaddrs.map(String)]))

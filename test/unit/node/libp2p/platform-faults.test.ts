@@ -18,6 +18,7 @@ async function reasonFor(error: Error, platform: NodeJS.Platform): Promise<Unrea
   const reasons: UnreachedReason[] = []
   const components: PeerConnectorComponents = {
     clock: new SimClock(),
+    onOtherMesh: () => undefined,
     node: { dial: () => Promise.reject(error) } as unknown as PeerConnectorComponents['node'],
     unreached: { heard: () => undefined, reached: () => undefined, failed: (_, reason) => void reasons.push(reason) },
   }

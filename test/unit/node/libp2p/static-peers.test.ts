@@ -18,14 +18,13 @@ function naming(hosts: readonly string[]) {
 }
 
 test('a name stands for all its addresses, and for those that it gains', async () => {
-  const { clock, dialer, connected, up, names, named } = naming(['10.0.0.1', 'fd00::2'])
+  const { clock, dialer, connected, up, names } = naming(['10.0.0.1', 'fd00::2'])
   await clock.run(0)
   assert.deepEqual([...connected].sort(), ['10.0.0.1', 'fd00::2'])
   up.set(at('10.0.0.3'), 'new' as PeerId)
   names.set('workers', ['10.0.0.1', '10.0.0.3'])
   await clock.run(RESOLVE_INTERVAL_MS)
   assert.equal(dialer.foundBy('new' as PeerId), 'address')
-  assert.deepEqual(named.get(NAME), [at('10.0.0.1'), at('10.0.0.3')])
 })
 
 test('an address that the name has lost is no longer dialed, but a failing name service changes nothing', async () => {

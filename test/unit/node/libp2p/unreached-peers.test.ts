@@ -2,7 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PEERS_MAX, UNREACHED_LOGGED_MAX, UNREACHED_RETENTION_MS } from '../../../../src/base/limits/limits.ts'
 import { silentLog } from '../../../../src/base/log.ts'
+import type { About } from '../../../../src/node/libp2p/mdns-message.ts'
 import { UnreachedPeers } from '../../../../src/node/libp2p/unreached-peers.ts'
+import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
 const BOX = {
@@ -13,7 +15,7 @@ const BOX = {
   port: 9000,
   cannotReachUs: false,
 }
-const HERE = { version: '1.0.0', port: 9000, firewall: 'ufw' as const, hasKey: false }
+const HERE = { version: '1.0.0', port: 9000, firewall: 'ufw' as const }
 
 function aNode() {
   const clock = new SimClock()
@@ -77,35 +79,41 @@ test('strangers fill neither memory nor log', () => {
   assert.equal(lines.length, UNREACHED_LOGGED_MAX)
 })
 
-test('a machine that has joined is no longer listed as a member of its former mesh', () => {
-  const { unreached } = aNode()
-  unreached.heard('tag of an open mesh', { ...BOX, peer: 'box' })
-  unreached.failed('tag of an open mesh', 'other-key')
-  unreached.reached('another')
-  assert.equal(unreached.list().length, 1)
-  unreached.reached('box')
-  assert.deepEqual(unreached.list(), [])
+const advertisement = (about: Partial<About>) => ({
+  instance: 'one',
+  peer: 'box' as PeerId,
+  addresses: [],
+  about: { name: 'box', version: '1.0.0', port: 9000, firewall: undefined, unreached: [], ...about },
 })
 
-for (const id of ['box', '/ip4/10.0.0.9/tcp/9000']) {
-  test(`${id} is listed as refusing while it hangs up after every handshake`, () => {
+test('a machine of another mesh is listed until it announces this one, or connects', () => {
+  const { unreached } = aNode()
+  for (const join of [() => unreached.heard('box', BOX), () => unreached.reached('box')]) {
+    unreached.heardInOtherMesh(advertisement({}), '10.0.0.9')
+    assert.deepEqual(
+      unreached.list().map(({ id, problem }) => [id, problem]),
+      [['box', 'box at 10.0.0.9:9000 has not joined this mesh']],
+    )
+    join()
+    assert.deepEqual(unreached.list(), [])
+  }
+})
+
+for (const [about, advice] of [
+  [{ version: '1.0.7' }, /^box at .* has not joined this mesh: to add it, run `hg mesh invite` here/],
+  [{ code: 'valid' }, /: it is inviting machines; to join it, run `hg mesh join CODE` here/],
+  [{ version: '0.10.0' }, /^box runs 0\.10\.0, and this machine 1\.0\.0.*: upgrade box; then, to add it/],
+  [{ version: '1.10.0' }, /: upgrade this machine; then, to add it/],
+] as const) {
+  test(`a machine of another mesh with ${JSON.stringify(about)} comes with the way to join`, () => {
     const { unreached } = aNode()
-    const reasons = () => unreached.list().map(({ reason }) => reason)
-    const hangUp = () => {
-      unreached.reached(id, 'box')
-      unreached.lost('box')
-    }
-    unreached.heard(id, BOX)
-    hangUp()
-    assert.deepEqual(reasons(), [], 'it may have been stopping')
-    for (const redial of [hangUp, () => unreached.failed(id, 'no-answer'), () => unreached.reached(id, 'box')]) {
-      redial()
-      assert.deepEqual(reasons(), ['refused'])
-    }
-    unreached.admitted('box')
-    assert.deepEqual(reasons(), [])
-    unreached.lost('box')
-    unreached.failed(id, 'no-answer')
-    assert.deepEqual(reasons(), [], 'a member that leaves has not refused')
+    unreached.heardInOtherMesh(advertisement(about), '10.0.0.9')
+    assert.match(
+      unreached
+        .list()
+        .map(({ problem, hint }) => `${problem}: ${hint}`)
+        .join(),
+      advice,
+    )
   })
 }

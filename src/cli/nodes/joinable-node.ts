@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { HybridgridError } from '../../base/errors.ts'
 import { userId } from '../../base/system/user-id.ts'
+import { keyLocation, meshKeyFile } from '../../node/settings/key-location.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { type AskAgent, agentOf } from '../agent-client.ts'
 import type { Context } from '../command.ts'
@@ -8,42 +9,33 @@ import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { localServicePlan } from '../service/service.ts'
 import { startDetached, untilReady } from './detach.ts'
 import { otherOwner, ownerMarker } from './directory-owner.ts'
-import {
-  applyKeyChange,
-  isKeyChangeAnswer,
-  isKeyLocation,
-  type KeyChange,
-  type KeyLocation,
-  keyLocation,
-} from './key-change.ts'
+import { applyKeyChange, isKeyChangeAnswer, isMeshSetup, type KeyChange, type MeshSetup } from './key-change.ts'
 import { nodeSettings } from './node-settings.ts'
 import { processAlive } from './processes.ts'
-import { meshKeyFile } from './settings-files.ts'
 import { startingNode } from './starting-node.ts'
 
 /** This machine's node, running or not, as `hg mesh invite` and `hg mesh join` see it. */
-export interface ClosableNode extends KeyLocation {
+export interface JoinableNode extends MeshSetup {
   readonly ask: AskAgent
-  readonly mdns: boolean
-  /** Applies the change, and resolves once the node runs with the key. */
-  close(change: KeyChange): Promise<NodeStatus>
+  /** Applies the change, and resolves once the node is on the network with the key. */
+  connect(change: KeyChange): Promise<NodeStatus>
 }
 
-/** Finds the node whose mesh is to be closed: the user's own or, for root, the system service. Changes no key. */
-export async function closableNode(context: Context): Promise<ClosableNode> {
+/** Finds the node that is to invite or join others: the user's own or, for root, the system service. Changes no key. */
+export async function joinableNode(context: Context): Promise<JoinableNode> {
   const status = await ownStatus(context)
   const serviceDirectory = context.env.HG_HOME ? undefined : systemServiceDirectory(context)
   if (serviceDirectory !== undefined) {
     const ask = agentOf(serviceDirectory, context.clock)
     const service = userId() === 0 ? await ask('status', isNodeStatus) : undefined
-    if (service !== undefined) return runningNode({ ...context, ask }, service)
+    if (service !== undefined) return runningNode({ ...context, ask })
     const hint = userId() === 0 ? 'start the service, then try again' : 'run this command with sudo'
     if (status === undefined) throw new CommandError(EXIT.failed, 'this machine’s node is a system service', hint)
     context.terminal.err(`warning: the system service has its own mesh key and is not changed\n  hint: ${hint}\n`)
   }
   if (status === undefined) return stoppedNode(context)
   const { meshKey: configured } = await nodeSettings({}, context)
-  const node = await runningNode(context, status)
+  const node = await runningNode(context)
   if ([undefined, node.file, meshKeyFile(context.stateDirectory)].includes(configured)) return node
   throw new CommandError(EXIT.failed, `node ${status.name} was not started with the key ${configured}`, RESTART_HINT)
 }
@@ -67,20 +59,18 @@ function systemServiceDirectory(context: Context): string | undefined {
 }
 
 /** The node restarts inside its own process, so it keeps its flags, its terminal and its service manager. */
-async function runningNode(context: Context, status: NodeStatus): Promise<ClosableNode> {
-  const { ask, terminal } = context
-  const location = await ask('mesh-key-location', isKeyLocation)
-  if (location === undefined) throw noNode()
-  const close = async (change: KeyChange) => {
+export async function runningNode(context: Context): Promise<JoinableNode> {
+  const { ask } = context
+  const setup = await ask('mesh-setup', isMeshSetup)
+  if (setup === undefined) throw noNode()
+  const connect = async (change: KeyChange) => {
     const before = await ask('status', isNodeStatus)
-    const answer = await ask('close-mesh', isKeyChangeAnswer, change)
-    if (before === undefined || answer === undefined) return (await stoppedNode(context)).close(change)
-    if (answer.problem !== null) throw new HybridgridError({ code: 'MESH_NOT_CLOSED' }, answer.problem)
-    if (!answer.restarts) return before
-    terminal.err(`restarting node ${before.name} with the mesh key in ${location.file}\n`)
-    return untilRestarted(context, before)
+    const answer = await ask('change-key', isKeyChangeAnswer, change)
+    if (before === undefined || answer === undefined) return (await stoppedNode(context)).connect(change)
+    if (answer.problem !== null) throw new HybridgridError({ code: 'MESH_KEY_UNCHANGED' }, answer.problem)
+    return answer.restarts ? untilRestarted(context, before) : before
   }
-  return { ...location, ask, mdns: status.mdns, close }
+  return { ...setup, ask, connect }
 }
 
 /** Waits until a node that is about to restart within its process is ready again. */
@@ -97,21 +87,21 @@ export async function untilRestarted(context: Context, before: NodeStatus): Prom
   }
 }
 
-/** The key is written before the node starts, so that it is never part of an open mesh. */
-async function stoppedNode(context: Context): Promise<ClosableNode> {
+/** The key is written before the node starts, which saves a restart. */
+async function stoppedNode(context: Context): Promise<JoinableNode> {
   const { ask, stateDirectory, terminal, interrupted } = context
   if (otherOwner(ownerMarker(stateDirectory)) !== undefined && existsSync(ownerMarker(stateDirectory))) {
     throw new CommandError(EXIT.failed, `${stateDirectory} belongs to another user`, 'run this command as that user')
   }
   const settings = await nodeSettings({}, context)
   const location = keyLocation(stateDirectory, settings)
-  const close = async (change: KeyChange) => {
+  const connect = async (change: KeyChange) => {
     await applyKeyChange(context, settings, change)
-    terminal.err(`starting a node with the mesh key in ${location.file}\n`)
+    terminal.err('starting a node\n')
     const peers = change.peer === undefined ? [] : [...new Set([...settings.peers, change.peer])]
     const waiting = (pid: number) => terminal.err(`waiting for the node (process ${pid}) to become ready\n`)
-    const flags = peers.flatMap((peer) => ['--peer', peer])
+    const flags = ['--by-hand', ...peers.flatMap((peer) => ['--peer', peer])]
     return startDetached(context, { ...context, flags, waiting }, interrupted)
   }
-  return { ...location, ask, mdns: settings.mdns, close }
+  return { ...location, ask, name: settings.name, mdns: settings.mdns, peers: settings.peers, connect }
 }

@@ -1,0 +1,9 @@
+import { list, text } from '../base/data/shape.ts'
+import type { AskAgent } from './agent-client.ts'
+
+const isNews = list(text, Number.POSITIVE_INFINITY)
+
+/** What the node has to say about who is a member. It says most of this only once. */
+export async function meshNews(ask: AskAgent): Promise<readonly string[]> {
+  return (await ask('mesh-news', isNews).catch(() => undefined)) ?? [] // The node may have stopped.
+}

@@ -1,0 +1,77 @@
+import { encode } from 'cborg'
+import { fields, list, text } from '../base/data/shape.ts'
+import { SavedState, type SavedStateComponents } from '../base/state/saved-state.ts'
+import { decodeAs } from '../protocols/cbor.ts'
+import type { UnreachedPeer } from '../status/unreached.ts'
+
+export interface MeshNewsComponents extends SavedStateComponents {
+  readonly unreached: () => readonly UnreachedPeer[]
+  readonly joins: string[]
+  readonly hasMembers: () => boolean
+  /** The names of the machines that were peers in a mesh without a key, and have not joined since. */
+  readonly formerPeers: () => readonly string[]
+}
+
+/** Four full meshes. The machines that were named longest ago are named again. */
+const TOLD_MAX = 1_024
+const NAMES_SHOWN = 5
+const UPGRADE = 'upgrade'
+
+const isSaved = fields({ told: list(text, TOLD_MAX) })
+
+/** What a build's summary says about who is a member. Machines that have not joined are named only once. */
+export class MeshNews {
+  readonly #components: MeshNewsComponents
+  readonly #saved: SavedState
+  /** Peer ids, and `UPGRADE`. */
+  #told: readonly string[]
+
+  constructor(components: MeshNewsComponents) {
+    this.#components = components
+    this.#told = decodeAs(isSaved, components.file.read())?.told ?? []
+    this.#saved = new SavedState(components, () => encode({ told: this.#told }))
+  }
+
+  /** Returns the lines to show now. */
+  take(): readonly string[] {
+    const { unreached, hasMembers, formerPeers, joins } = this.#components
+    const heard = unreached()
+    const former = this.#told.includes(UPGRADE) ? [] : formerPeers()
+    const isNew = ({ reason, id = '' }: UnreachedPeer) => reason === 'other-key' && !this.#told.includes(id)
+    const nearby = heard.some(isNew) && !hasMembers() ? heard.filter(isNew) : []
+    const told = [...nearby.flatMap(({ id }) => id ?? []), ...(former.length > 0 ? [UPGRADE] : [])]
+    if (told.length > 0) {
+      this.#told = [...this.#told, ...told].slice(-TOLD_MAX)
+      this.#saved.changed()
+    }
+    const lines = [
+      ...joins.splice(0),
+      ...(former.length > 0 ? [upgradeNotice(former)] : []),
+      ...(nearby.length > 0 ? [nearbyNotice(nearby)] : []),
+      ...heard.flatMap(({ reason, problem, hint }) => (reason === 'other-version' ? `${problem}; ${hint}` : [])),
+    ]
+    return lines
+  }
+
+  flush(): Promise<void> {
+    return this.#saved.flush()
+  }
+}
+
+/** Says whom to invite after a mesh without a key has fallen apart. */
+function upgradeNotice(names: readonly string[]): string {
+  return (
+    `every mesh now has a key, so these machines and their cached results are no longer used: ${listed(names)}; ` +
+    'run `hg mesh invite` on one machine, and `hg mesh join CODE` on each of the others that you trust'
+  )
+}
+
+function nearbyNotice(nearby: readonly UnreachedPeer[]): string {
+  const names = listed(nearby.map(({ name, address }) => name ?? address))
+  return `nearby, but not in this mesh: ${names}; \`hg peers\` shows how to build together`
+}
+
+function listed(names: readonly string[]): string {
+  const more = names.length - NAMES_SHOWN
+  return `${names.slice(0, NAMES_SHOWN).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
+}
