@@ -67,7 +67,7 @@ export interface AheadParts {
 export interface AheadPart {
   readonly ahead: Ahead
   readonly builds: BuildsUnderWay
-  readonly memory: Pick<BuildMemory, 'named' | 'below'>
+  readonly memory: Pick<BuildMemory, 'named' | 'below' | 'reads'>
   readonly news: AheadNews
   readonly watches: Pick<Watches, 'size' | 'refused'>
 }
@@ -175,6 +175,7 @@ export function startSpeculator(
   const earlierBuilds = ahead && {
     named: (output: string) => ahead.memory.named(output),
     below: (folder: string) => ahead.memory.below(folder),
+    reads: (path: string) => ahead.memory.reads(path),
     projectOf: (folder: string) => privacy.projectOf(folder),
   }
   const { stat, read } = treeFiles

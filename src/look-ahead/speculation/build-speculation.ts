@@ -20,6 +20,7 @@ import type { Guess, StoredGuess } from './guess.ts'
 import { GuessRunner, type GuessRunnerComponents } from './guess-runner.ts'
 import { Guesses } from './guesses.ts'
 import { inSlices } from './in-slices.ts'
+import { KnownFiles } from './known-files.ts'
 import type { ListingsComponents, ObservedCommand } from './listings.ts'
 import { canUseIdleCore } from './local-guess.ts'
 import type { LookAheadFinding } from './look-ahead-finding.ts'
@@ -53,6 +54,7 @@ export class BuildSpeculation {
   readonly #components: BuildSpeculationComponents
   readonly #forecast: Forecast<Seen>
   readonly #outdated: Outdated
+  readonly #knownFiles: KnownFiles
   readonly guesses: Guesses
   readonly #stopping = new AbortController()
   readonly #unlearned: Seen[] = []
@@ -82,6 +84,7 @@ export class BuildSpeculation {
     this.#components = components
     this.#forecast = new Forecast(components, command)
     this.#outdated = new Outdated({ files: components.treeFiles })
+    this.#knownFiles = new KnownFiles(components)
     this.#waker = new Waker(components.clock, TICK_MS, this.#stopping.signal)
     this.guesses = new Guesses(components)
     this.#candidates = new Candidates(this.guesses)
@@ -90,6 +93,7 @@ export class BuildSpeculation {
       candidates: this.#candidates,
       counts: this.#counts,
       outdated: this.#outdated,
+      knownFiles: this.#knownFiles,
       stopping: this.#stopping.signal,
       wake: () => this.wake(),
     })
@@ -128,6 +132,7 @@ export class BuildSpeculation {
     const isNewReason = this.#outdated.note(files, asked.inputs)
     this.#mustPredict ||= isNewReason
     this.#counts.noteMiss()
+    this.#knownFiles.noteRead(asked.inputs)
     // A build's first calls have no compatible compilers while those are being probed.
     const context = [stderrIsTerminal, job.action.alternatives?.length]
     const clues = { series: job.series, pid: launcher?.pid }
@@ -274,7 +279,7 @@ export class BuildSpeculation {
     if (!isHopeful || this.#runner.waiting.size >= room || !this.guesses.mayAdd('goals', { slots, compiles }, wanted))
       return false
 
-    const all = [...this.#candidates.open.values()]
+    const all = [...this.#candidates.open.values()].filter(({ staysLocal }) => !staysLocal)
     if (clock.now() - this.#estimatedAt >= TICK_MS) {
       this.#estimatedAt = clock.now()
       for (const candidate of all) candidate.costMs = costs.estimate(candidate.size)
@@ -353,11 +358,13 @@ export class BuildSpeculation {
       const source = inFolder(cwd, prediction.source)
       const due = this.#candidates.asked.has(id) ? 'no' : this.#outdated.isDue({ source, output: id })
       if (due === 'no') return undefined
+      const staysLocal = prediction.basis === 'neighbours' && !this.#knownFiles.hasSource(source, like)
+      if (staysLocal && !like.job.call.options.allCores) return undefined
       this.guesses.expect(id, {
         args: prediction.words.slice(1),
         stderrIsTerminal: like.job.call.hello.stderrIsTerminal,
       })
-      return candidateOf(this.#components, prediction, due)
+      return { ...candidateOf(this.#components, prediction, due), staysLocal }
     }
     const all = await inSlices(this.#components.clock, this.#forecast.predictions(candidateFor), this.#stopping.signal)
     this.#candidates.replace(all)

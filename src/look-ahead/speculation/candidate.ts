@@ -17,6 +17,8 @@ export interface Candidate extends Prediction<Seen> {
   costMs: number
   /** Whether the build only needs it if one of its headers has changed. */
   readonly isMaybe: boolean
+  /** Whether no peer may get it, which leaves the idle cores of `--all-cores`. */
+  readonly staysLocal?: boolean
   tries: number
 }
 

@@ -18,6 +18,8 @@ export interface EarlierBuilds {
   named(output: string): readonly EarlierCompile[]
   /** The compiles that ran in or below a directory, the earliest first. */
   below(folder: string): readonly EarlierCompile[]
+  /** Whether one of them read the file at this real path. */
+  reads(path: string): boolean
   /** The directory that stands for the whole project of a directory. */
   projectOf(folder: string): string
 }

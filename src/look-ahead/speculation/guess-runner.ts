@@ -10,6 +10,7 @@ import { type GuessedJob, planGuess } from './early-compile.ts'
 import { Guess, type GuessEnd, needsPreprocessing } from './guess.ts'
 import type { Guesses } from './guesses.ts'
 import { IdleCores, type IdleCoresComponents } from './idle-cores.ts'
+import type { KnownFiles } from './known-files.ts'
 import { canGuessLocally, canUseIdleCore, deservesLocalCore, LOCAL_GUESS_MIN_MS } from './local-guess.ts'
 import { UNCERTAINTY } from './next-guess.ts'
 import type { Outdated } from './outdated.ts'
@@ -28,6 +29,7 @@ export interface GuessRunnerInit {
   readonly candidates: Candidates
   readonly counts: BuildCounts
   readonly outdated: Outdated
+  readonly knownFiles: KnownFiles
   readonly stopping: AbortSignal
   /** Called when there may be room for another guess. */
   readonly wake: () => void
@@ -82,7 +84,12 @@ export class GuessRunner {
   /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
   queue(candidate: Candidate, { isCritical, backlogMs, batch, peers }: QueueTerms): Promise<void> {
     return this.#start(candidate, (guess, job) => {
-      const { id, basis, costMs } = candidate
+      const { id, basis, costMs, like } = candidate
+      const inputs = job.action.identity?.description.tree.files ?? []
+      if (basis === 'neighbours' && !this.#build.knownFiles.hasInputs(inputs, like)) {
+        guess.cancel()
+        return Promise.resolve('failed')
+      }
       if (isCritical && this.mayRunLocally(candidate) && canGuessLocally(job)) this.local.add(guess)
       this.waiting.set(guess, candidate)
       void guess.started.then(() => {

@@ -25,6 +25,9 @@ const COMPILE_MS = 100
 const STEMS = [...'abcdefgh']
 const MAKEFILE = `all: ${STEMS.map((stem) => `${stem}.o`).join(' ')}\n%.o: %.c ; gcc $(CFLAGS) -c $<\n`
 
+/** Earlier builds that have read every file, with other options. */
+const ALL_READ: EarlierBuilds = { named: () => [], below: () => [], reads: () => true, projectOf: () => FOLDER }
+
 type Fate = 'compiled' | 'lost' | 'preempted' | 'error' | 'hangs'
 
 /**
@@ -253,15 +256,28 @@ suite('a serial build', POSIX, () => {
       source: `/other/${stem}.c`,
       words: ['gcc', '-I/other/include', '-c', `${stem}.c`],
     }))
-    const earlierBuilds = { named: () => recipes.slice(0, 1), below: () => recipes, projectOf: () => '/other' }
+    const earlierBuilds = {
+      named: () => recipes.slice(0, 1),
+      below: () => recipes,
+      reads: () => false,
+      projectOf: () => '/other',
+    }
     const { begin, compile, stemsGuessed } = project({ contents: {}, earlierBuilds })
     const options = [`-I${FOLDER}/include`]
     await begin('a', { options })
     assert.deepEqual([stemsGuessed(), await compile('e', { options })], ['ce', 'guessed'])
   })
 
-  test('that nothing lists sends the other sources of its directory, from its second call on', async () => {
-    const { begin, compile, stemsGuessed } = project({ contents: {} })
+  test('that nothing lists sends no source that merely lies in its directory', async () => {
+    for (const env of [[], ['HG_ALL_CORES=on']]) {
+      const { begin, stemsGuessed } = project({ contents: {} })
+      await begin('abc', { env })
+      assert.equal(stemsGuessed(), '')
+    }
+  })
+
+  test('that nothing lists sends the known sources of its directory, from its second call on', async () => {
+    const { begin, compile, stemsGuessed } = project({ contents: {}, earlierBuilds: ALL_READ })
     await begin('a')
     assert.equal(stemsGuessed(), '')
     await begin('b')
@@ -270,7 +286,7 @@ suite('a serial build', POSIX, () => {
 
   test('gets more such guesses only by using one', async () => {
     const stems = Array.from({ length: 40 }, (_, at) => `s${at + 10}`)
-    const { clock, compile, guessed } = project({ contents: {}, stems })
+    const { clock, compile, guessed } = project({ contents: {}, stems, earlierBuilds: ALL_READ })
     for (const stem of stems.slice(0, 25)) {
       if (!guessed.includes(`${stem}.o`)) await compile(stem)
       await clock.run(1_000)
@@ -288,7 +304,12 @@ suite('a serial build', POSIX, () => {
       source: `/other/${stem}.c`,
       words: ['gcc', '-O1', ...optionsIn('old'), '-c', `${stem}.c`],
     }))
-    const earlierBuilds = { named: () => recipes.slice(0, 1), below: () => recipes, projectOf: () => '/other' }
+    const earlierBuilds = {
+      named: () => recipes.slice(0, 1),
+      below: () => recipes,
+      reads: () => false,
+      projectOf: () => '/other',
+    }
     for (const [level, maker] of [
       ['-O1', 'guessed'],
       ['-O2', 'asked'],
@@ -496,16 +517,11 @@ suite('a guess', POSIX, () => {
     })
   }
 
-  test('is never made of a marked directory, with --no-remote, or on a worker that cannot preempt it', async () => {
+  test('is never made of a marked directory, or with --no-remote', async () => {
     const secret = { 'h.c': 'secret/h.h', 'secret/h.h': '', 'secret/.hybridgrid-local-only': '', Makefile: MAKEFILE }
-    const [marked, local, old] = [
-      project({ contents: secret }),
-      project(),
-      project({ announced: { ahead: undefined } }),
-    ]
+    const [marked, local] = [project({ contents: secret }), project()]
     await marked.begin()
     await local.begin('a', { env: ['HG_REMOTE=off'] })
-    await old.begin()
-    assert.deepEqual([marked.stemsGuessed(), local.guessed, old.guessed], ['bcdefg', [], []])
+    assert.deepEqual([marked.stemsGuessed(), local.guessed], ['bcdefg', []])
   })
 })
