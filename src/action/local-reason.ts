@@ -89,7 +89,7 @@ export const COMMON_REASONS = {
     remedy: 'Omit `--no-remote`, or unset HG_REMOTE. While such a build runs, it covers every call in its directories.',
   },
   'local-only': {
-    why: 'it uses files of a project that is marked local-only',
+    why: 'it uses files of a project that is marked local-only, or its build names such a project',
     brief: 'marked local-only',
     remedy:
       '`hg local-only status` in that project shows the marker. A directory that the node may not enter counts as marked.',

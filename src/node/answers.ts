@@ -137,6 +137,7 @@ export function answers({
         const named = field(args, 'destinations')
         privacy.buildBegins(id, texts(args, 'keptLocal'), {
           cwd,
+          words: texts(args, 'words'),
           named: isNamedDestinations(named) ? named : undefined,
         })
         ahead?.builds.begins(id)

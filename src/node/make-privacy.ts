@@ -1,5 +1,6 @@
 import { systemMarkerFiles } from '../execution/privacy/marker.ts'
 import { listedMarkerFiles } from '../execution/privacy/marker-search.ts'
+import { NamedMarkers } from '../execution/privacy/named-markers.ts'
 import { OutputRecords } from '../execution/privacy/output-records.ts'
 import { Privacy } from '../execution/privacy/privacy.ts'
 import { recordsIn } from '../execution/privacy/record-file.ts'
@@ -34,7 +35,11 @@ export function makePrivacy(
       destinations,
       resultFolders,
       outputs,
-      folderOfBuild: (build) => history.build(build)?.cwd,
+      namedMarkers: new NamedMarkers({ clock, log }),
+      commandOfBuild(id) {
+        const build = history.build(id)
+        return build && { cwd: build.cwd, words: [build.command] }
+      },
       isNodeUnsafe: () => whyUnsafe() !== undefined,
     }),
   }

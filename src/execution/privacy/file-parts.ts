@@ -57,6 +57,12 @@ export function wordsIn(path: string): readonly string[] {
   return (text?.match(/(?:"[^"\n]*"|'[^'\n]*'|\\ |\S)+/g) ?? []).map((word) => word.replace(/["']|\\(?= )/g, ''))
 }
 
+/** The text in a file's first bytes. Empty for a program or another binary file. */
+export function textAtStart(path: string, maxBytes: number): string {
+  const bytes = Math.min(fileStat(path)?.size ?? 0, maxBytes)
+  return reading(path, (read) => (read(0, HASHED_BYTES).includes(0) ? '' : read(0, bytes).toString())) ?? ''
+}
+
 function reading<T>(path: string, work: (read: ReadRange) => T): T | undefined {
   return ifThere(() => {
     const descriptor = openSync(path, 'r')

@@ -15,6 +15,7 @@ import type { InputFolders } from './input-folders.ts'
 import { MARKED_BUILD, type MarkerFiles, projectRoot, withAncestors } from './marker.ts'
 import { MarkerSearch } from './marker-search.ts'
 import type { NamedDestinations } from './named-destinations.ts'
+import type { BuildCommand, NamedMarkers } from './named-markers.ts'
 import type { OutputRecords, RunningOutputs } from './output-records.ts'
 import type { RecordFailure } from './record-failure.ts'
 import type { ResultFolders } from './result-folders.ts'
@@ -37,8 +38,9 @@ export interface PrivacyComponents {
   readonly outputs: Pick<OutputRecords, 'begin' | 'addFinished' | 'find' | 'isAvailable' | 'check'>
   /** Whether the node may be connected to machines that the user has shut out. */
   readonly isNodeUnsafe?: () => boolean
-  /** The directory of a build that began under an earlier node. */
-  readonly folderOfBuild?: (build: string) => string | undefined
+  /** The command of a build that began under an earlier node. */
+  readonly commandOfBuild?: (build: string) => BuildCommand | undefined
+  readonly namedMarkers?: Pick<NamedMarkers, 'of'>
 }
 
 /** A build whose end is never reported is dropped after this many others. */
@@ -75,7 +77,16 @@ interface RepeatedOutput {
 /** What `hgbuild` says about a build. Older versions name no destinations. */
 interface BuildFacts {
   readonly cwd: string
+  readonly words?: readonly string[]
   readonly named: NamedDestinations | undefined
+}
+
+interface Build {
+  readonly command: BuildCommand | undefined
+  /** The directory in which it has started, and its real path. */
+  readonly folders: readonly string[]
+  /** A marked directory that it names. */
+  marked?: string | undefined
 }
 
 type Files = Pick<InputTree, 'files' | 'links'>
@@ -90,8 +101,7 @@ export class Privacy {
   /** A call is known by its `times`, which all copies of it share. */
   readonly #inputsOfCalls = new WeakMap<Call['times'], CallInputs>()
   readonly #outputsOfCalls = new WeakMap<Call['times'], RunningOutputs>()
-  /** The directory in which each build has started, and its real path. */
-  readonly #buildFolders = new AgingMap<string, readonly string[]>(BUILDS_MAX)
+  readonly #builds = new AgingMap<string, Build>(BUILDS_MAX)
   /** The directories of each running build with `--no-remote`. */
   readonly #privateBuilds = new AgingMap<string, readonly string[]>(BUILDS_MAX)
   #markers: MarkerSearch
@@ -105,7 +115,7 @@ export class Privacy {
   /** Until the build ends, every call in `keptLocal` is private: a script may clear the variable that says so. */
   buildBegins(build: string, keptLocal: readonly string[], facts?: BuildFacts): void {
     this.#markers = new MarkerSearch(this.#components.files)
-    if (facts?.cwd) this.#buildFolders.set(build, this.#withRealPath(facts.cwd))
+    if (facts?.cwd) this.#builds.set(build, this.#buildOf({ cwd: facts.cwd, words: facts.words ?? [] }))
     // An argument such as `--prefix=/usr` names the root, which would take in every other build.
     const folders = keptLocal.map(this.#components.files.realPath).filter((folder) => dirname(folder) !== folder)
     if (folders.length > 0) this.#privateBuilds.set(build, folders)
@@ -145,6 +155,12 @@ export class Privacy {
   inherit(call: Call, from: Call): void {
     this.ofJob({ call: from }) // Completes its input directories.
     this.#inputsOf(call).inputFolders().inherit(this.#inputsOf(from).inputFolders())
+  }
+
+  /** Makes a call private, with all that is made from its outputs. */
+  keepPrivate(call: Call): void {
+    this.#inputsOf(call).inputFolders().isPrivate = true
+    this.ofJob({ call }) // Records that of its outputs.
   }
 
   /** Call this with the contents of a private job's outputs, before its launcher ends. */
@@ -278,15 +294,23 @@ export class Privacy {
     return known.inputFolders()
   }
 
-  #inputsOf({ times, hello, options, env }: Call): CallInputs {
+  #inputsOf(call: Call): CallInputs {
+    const { times, hello, options, env } = call
     const known = this.#inputsOfCalls.get(times)
     if (known !== undefined) return known
     const inputs = new CallInputs(this.#components, hello.cwd)
-    const startOf = (build: string) => this.#withRealPath(this.#components.folderOfBuild?.(build))
-    if (options.build) inputs.inputFolders().addFolders(getOrInsert(this.#buildFolders, options.build, startOf))
-    inputs.inputFolders().addFolders(this.#withRealPath(env.get(MARKED_BUILD)))
+    const { commandOfBuild, namedMarkers } = this.#components
+    const recall = (id: string) => this.#buildOf(commandOfBuild?.(id))
+    const build = options.build ? getOrInsert(this.#builds, options.build, recall) : this.#buildOf(undefined)
+    build.marked ??= namedMarkers?.of(call, build.command)
+    inputs.inputFolders().addFolders([...build.folders, ...this.#withRealPath(env.get(MARKED_BUILD))])
+    if (build.marked !== undefined) inputs.inputFolders().addFolders([build.marked])
     this.#inputsOfCalls.set(times, inputs)
     return inputs
+  }
+
+  #buildOf(command: BuildCommand | undefined): Build {
+    return { command, folders: this.#withRealPath(command?.cwd) }
   }
 
   #withRealPath(folder: string | undefined): readonly string[] {

@@ -6,6 +6,7 @@ import { callOf } from '../../../../src/execution/calls/call.ts'
 import { REPEATS_KEPT } from '../../../../src/execution/privacy/folder-lists.ts'
 import { InputFolders } from '../../../../src/execution/privacy/input-folders.ts'
 import { systemMarkerFiles as files, MARKED_BUILD, MARKER_NAME } from '../../../../src/execution/privacy/marker.ts'
+import type { BuildCommand } from '../../../../src/execution/privacy/named-markers.ts'
 import { OutputRecords } from '../../../../src/execution/privacy/output-records.ts'
 import { Privacy } from '../../../../src/execution/privacy/privacy.ts'
 import { FakeLauncher } from '../../agent/fake-launcher.ts'
@@ -15,8 +16,8 @@ import { recordDisk } from './record-disk.ts'
 function project(t: TestContext) {
   const disk = recordDisk(t)
   const cwd = disk.folder
-  const start = (folderOfBuild = (_build: string): string | undefined => undefined) =>
-    new Privacy({ ...openMesh(), files, folderOfBuild, outputs: new OutputRecords({ ...disk, files }) })
+  const start = (commandOfBuild = (_build: string): BuildCommand | undefined => undefined) =>
+    new Privacy({ ...openMesh(), files, commandOfBuild, outputs: new OutputRecords({ ...disk, files }) })
   const privacy = start()
   const write = (name: string, text = '') => {
     mkdirSync(dirname(join(cwd, name)), { recursive: true })
@@ -145,7 +146,7 @@ test('a marker over the directory where a build starts covers its calls elsewher
 
 test('a marker that is set in mid-build covers that build under the next node too', (t) => {
   const { cwd, start, call } = project(t)
-  const next = start((build) => (build === 'earlier' ? join(cwd, 'secret') : undefined))
+  const next = start((build) => (build === 'earlier' ? { cwd: join(cwd, 'secret'), words: [] } : undefined))
   const why = (build: string) => next.ofJob({ call: call('a.c', `HG_BUILD=${build}`) })
   assert.deepEqual([why('earlier'), why('other')], ['local-only', undefined])
 })
