@@ -1,7 +1,9 @@
 import { dirname, isAbsolute, join, resolve } from 'node:path'
+import { inFolder } from '../../base/paths/file-name.ts'
 import { withAncestors } from '../../execution/privacy/marker.ts'
 import type { Reads } from '../../inputs/reads.ts'
 import { textOf } from './build-script.ts'
+import type { Crate } from './crate.ts'
 
 /** What cargo tells every build script about the profile and the target, and what answers a question. */
 const COMMON = 'true false debug release unix windows macos little big stable beta nightly'
@@ -11,6 +13,11 @@ export interface PublicFacts {
   readonly source: string
   /** Text that peers see anyway, such as the target and the compiler's version. */
   readonly known: readonly string[]
+}
+
+/** For the package that `source` belongs to, which is the crate's own or a dependency. */
+export function publicFacts({ cwd, command, toolchain }: Crate, source = command.source): PublicFacts {
+  return { source: inFolder(cwd, source), known: [toolchain.version, toolchain.target, command.target ?? ''] }
 }
 
 /**
@@ -31,7 +38,8 @@ export function isHarmless(
 /** As in a version. */
 const NUMBERS_MAX = 3
 
-function packageTexts(files: Pick<Reads, 'read' | 'exists'>, source: string): readonly string[] {
+/** The manifest of a source's package, and the main source of its build script. */
+export function packageTexts(files: Pick<Reads, 'read' | 'exists'>, source: string): readonly string[] {
   for (const folder of withAncestors([dirname(source)])) {
     const manifest = textOf(files, join(folder, 'Cargo.toml'))
     const [, script = 'build.rs'] = /^build\s*=\s*["']([^"']+)/m.exec(manifest) ?? []

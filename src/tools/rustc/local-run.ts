@@ -18,6 +18,7 @@ import { depInfoAt } from './crate-files.ts'
 import { executablesOf, identifyCrate, listedInputs, storedForm } from './crate-result.ts'
 import { canRestoreDebugFiles } from './debug-files.ts'
 import { type DepInfo, parseDepInfo } from './dep-info.ts'
+import { generatedSecret } from './generated-secrets.ts'
 import { bypassingCcache } from './linker-wrapper.ts'
 import { areVariablesKnown, endOfExpansion, macroVariables, trapsFor } from './macro-activity.ts'
 import { announcesMetadata, keepingTimeOf, quietCommand, withoutNotices } from './notices.ts'
@@ -36,7 +37,7 @@ export interface LocalCrateRun {
 
 /** Runs rustc once, observed where that is possible. Its messages pass on at once, because cargo acts on them. */
 export async function compileCrate(components: RustcComponents, crate: Crate, run: LocalCrateRun): Promise<LocalEnd> {
-  const { table, privacy, observerDirectory, compiling } = components
+  const { table, observerDirectory, compiling } = components
   const { call, command, toolchain, macros } = crate
   const { observed, runner, isAnnounced } = run
   const { launcher, hello } = call
@@ -65,9 +66,7 @@ export async function compileCrate(components: RustcComponents, crate: Crate, ru
       launcher?.print('stderr', unfinishedLine)
       if (child?.exitCode !== 0) return child
       log = file.read()
-      const { sources = [] } = depInfoAt(table, outputPaths(command)[0] ?? '') ?? {}
-      const reason = privacy.ofFilesRead(call, [...sources, ...filesRead(crate, log)])
-      if (reason === 'local-only' || reason === 'private-input') obstacle = { reason }
+      obstacle = noteInputs(components, crate, log)
       return child
     },
     showOutput(stream, bytes) {
@@ -79,13 +78,14 @@ export async function compileCrate(components: RustcComponents, crate: Crate, ru
         if (announcesMetadata(lines)) {
           quiet = quietCommand(hello, metadata)
           // The crates that start now inherit what this one has read.
-          privacy.ofFilesRead(call, filesRead(crate, file.read()))
+          noteInputs(components, crate, file.read())
         }
         launcher?.print(stream, isAnnounced ? withoutNotices(lines) : lines)
       }
       launcher?.flush?.(quiet)
     },
     async inspect(produced) {
+      if (obstacle?.reason === 'private-variable') return UNPROVEN
       const completed = log === undefined ? produced : await complete(components, crate, observed, { produced, log })
       if (!('reason' in completed)) return completed
       obstacle = completed
@@ -96,6 +96,18 @@ export async function compileCrate(components: RustcComponents, crate: Crate, ru
   if (obstacle === undefined) return end
   const { reason, cause } = obstacle
   return { exitCode: end.exitCode, place: { at: 'local', reason, ...(cause && { cause }) } }
+}
+
+/** Passes the privacy of what a run has read so far on to its outputs. Returns why they are private, if they are. */
+function noteInputs(components: RustcComponents, crate: Crate, log: ObserverLog): Obstacle | undefined {
+  const { table, privacy } = components
+  const { sources = [] } = depInfoAt(table, outputPaths(crate.command)[0] ?? '') ?? {}
+  const opened = filesRead(crate, log)
+  const reason = privacy.ofFilesRead(crate.call, [...sources, ...opened])
+  const cause = generatedSecret(components, crate, sources, opened)
+  if (cause === undefined) return reason === 'local-only' || reason === 'private-input' ? { reason } : undefined
+  privacy.keepPrivate(crate.call)
+  return { reason: 'private-variable', cause }
 }
 
 /** Crates do not count: rustc also opens those that it then rejects. */

@@ -15,6 +15,7 @@ import { depInfoAt, hashedFile } from './crate-files.ts'
 import { listedInputs } from './crate-result.ts'
 import type { DepInfo } from './dep-info.ts'
 import { parseDepInfo } from './dep-info.ts'
+import { generatedSecret } from './generated-secrets.ts'
 import { secretAmong } from './secrets.ts'
 import { keyedVariables, mayGoToWorker } from './variables.ts'
 
@@ -33,7 +34,9 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
   const depFile = await listSources(components, crate)
   if (depFile === undefined) return 'preprocess-failed'
   const info = parseDepInfo(depFile)
-  if (secretAmong(components, crate, listedInputs(crate, info)) !== undefined) return 'private-variable'
+  const secret =
+    secretAmong(components, crate, listedInputs(crate, info)) ?? generatedSecret(components, crate, info.sources)
+  if (secret !== undefined) return 'private-variable'
   if (findAssemblerInput(components, crate, info) !== undefined) return 'assembler-input'
   // Some messages give other advice under cargo.
   const read = ['CARGO', ...info.variables.keys()].flatMap((name) =>

@@ -1,5 +1,4 @@
 import { basename } from 'node:path'
-import { inFolder } from '../../base/paths/file-name.ts'
 import { type ListedInput, namesAmong } from '../shared/input-lists.ts'
 import { instructions } from './build-script.ts'
 import type { RustcComponents } from './components.ts'
@@ -7,7 +6,8 @@ import type { Crate } from './crate.ts'
 import { outputPaths } from './crate.ts'
 import { depInfoAt, hashedFile, suffixesAt } from './crate-files.ts'
 import { stemOf } from './dependencies.ts'
-import { isHarmless } from './harmless-values.ts'
+import { generatedSecretOf } from './generated-secrets.ts'
+import { isHarmless, publicFacts } from './harmless-values.ts'
 import type { Obstacle } from './rustc-command.ts'
 import { isPublic } from './variables.ts'
 
@@ -44,21 +44,18 @@ export function inheritedSecret(components: RustcComponents, crate: Crate): Obst
       value &&
       !isPublic(name) &&
       (secretAmong(components, crate, [`variable:${name}`]) || mayBeSecret(components, crate, value, info?.sources[0]))
-    const cause = secrets.get(path) ?? [...(info?.variables ?? [])].find(isSecret)?.[0]
+    const cause =
+      secrets.get(path) ??
+      [...(info?.variables ?? [])].find(isSecret)?.[0] ??
+      (info && generatedSecretOf(components, crate, info))
     if (cause !== undefined) return { reason: 'private-variable', cause }
   }
   return undefined
 }
 
 /** Judges a value from the build script of the package that `source` belongs to. */
-function mayBeSecret(
-  { table }: RustcComponents,
-  { cwd, command, toolchain }: Crate,
-  value: string,
-  source = command.source,
-): boolean {
-  const known = [toolchain.version, toolchain.target, command.target ?? '']
-  return !isHarmless(table, value, { source: inFolder(cwd, source), known })
+function mayBeSecret({ table }: RustcComponents, crate: Crate, value: string, source?: string): boolean {
+  return !isHarmless(table, value, publicFacts(crate, source))
 }
 
 /** Finds a dependency whose macros nobody has observed, for example because plain cargo compiled it. */

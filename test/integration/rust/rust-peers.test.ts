@@ -6,7 +6,9 @@ import { after, before, suite, test } from 'node:test'
 import { systemClock } from '../../../src/base/clock.ts'
 import { agentOf } from '../../../src/cli/agent-client.ts'
 import { isNodeStatus } from '../../../src/status/snapshot.ts'
+import { flushNodes } from '../../lab/nodes.ts'
 import { type OracleMesh, startKeyedMesh } from '../oracle/oracle-mesh.ts'
+import { filesBelow, plantedIn } from '../privacy/planted-text.ts'
 import { SLOW, skip, Workspace } from './workspace.ts'
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-rust-')))
@@ -63,6 +65,46 @@ suite('Rust on a worker that does not know the toolchain', { skip }, () => {
     assert.equal((await marked.run('hg local-only on .')).exitCode, 0)
     project.crate('top', `pub const TEXT: &str = include_str!("${marked.cwd}/text");`)
     assert.match((await project.fromScratch(`${ON_PEER} cargo check`)).stderr, /\(local-only\)/)
+  })
+
+  const NAMED = 'println!("cargo:rerun-if-env-changed={}", name);'
+  /** A script that reads a variable, and writes its value as the literal `text`. */
+  const script = (name: string, more: string, path = 'out + "/text"') => `fn main() {
+    let (name, out) = (${name}, std::env::var("OUT_DIR").unwrap());
+    std::fs::write(${path}, format!("{:?}", std::env::var(&name).unwrap())).unwrap(); ${more} }`
+  const GENERATED = 'pub const TEXT: &str = include!(concat!(env!("OUT_DIR"), "/text"));'
+  const using = (source: string, text: string) =>
+    workspace()
+      .crate('lib', source)
+      .write('lib/build.rs', text)
+      .crate('top', 'pub static TEXT: &str = lib::TEXT;', 'lib')
+  const placesOf = (lib: string, top = lib) => ({ 'lib/build.rs': 'links', lib, top })
+  const BUILD = 'hgbuild cargo build -q -j2'
+
+  test('a secret that a build script writes into a source stays, with the crates that use it', async () => {
+    const TOKEN = 'SECRET_first_\n"SECRET_second_"'
+    const inSources = 'pub const TEXT: &str = include!("text");'
+    for (const [project, top] of [
+      [using(GENERATED, script('"TO".to_owned() + "KEN"', NAMED)), 'private-variable'],
+      [using(GENERATED, script('"TOKEN"', '')), 'private-variable'],
+      [using(inSources, script('"TOKEN"', '', '{ drop(out); "src/text" }')), 'private-input'],
+    ] as const) {
+      Object.assign(project.env, { TOKEN })
+      await project.expect(placesOf('private-variable', top), BUILD)
+    }
+    const compiledPlainly = using(GENERATED, script('"TOKEN"', NAMED))
+    Object.assign(compiledPlainly.env, { TOKEN })
+    await compiledPlainly.expect({ top: 'private-variable' }, `cargo build -q -p lib && ${BUILD}`)
+    await flushNodes(mesh)
+    assert.deepEqual(filesBelow(mesh.homes[1] ?? '').flatMap(plantedIn), [])
+  })
+
+  test('harmless values, compiler options and variables that are only named keep nothing back', async () => {
+    for (const [name, value] of Object.entries({ MODE: 'release', PREFIX: '/usr', CFLAGS: '-O2 -fno-plt' })) {
+      const project = using(GENERATED, script(`"${name}"`, `${NAMED} let _ = std::env::var("TOKEN");`))
+      Object.assign(project.env, { [name]: value, TOKEN: 'SECRET_unused_' })
+      await project.expect(placesOf('worker'), BUILD)
+    }
   })
 
   test('the metadata comes first, and plain cargo has nothing to do afterwards', async () => {
