@@ -62,6 +62,7 @@ const STATE = new Set([
   STARTING_FOLDER,
   STATE_NAME,
   'agent.sock',
+  'auto-mesh.key',
   'compilers',
   'config.toml',
   'file-view',

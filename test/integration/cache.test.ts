@@ -85,7 +85,7 @@ test('a node killed again and again while it stores leaves nothing corrupt, noth
   }
 })
 
-test('on a real disk, files are for everyone to read and nobody to write, whatever the umask', async (t) => {
+test('on a real disk, the cache is private, and its blobs are read-only for a sandbox’s user, whatever the umask', async (t) => {
   const folder = await folderOf(t)
   const before = process.umask(0o077)
   t.after(() => process.umask(before))
@@ -95,10 +95,10 @@ test('on a real disk, files are for everyone to read and nobody to write, whatev
   assert.equal(await cache.blobs.write(digest, bytes), true)
   const path = cache.blobs.file(digest)
   assert.ok(path)
-  const modes = ['.', 'blobs', join(path, '..'), path].map(
-    async (each) => (await stat(join(folder, each))).mode & 0o777,
+  const modes = ['..', '.', join(path, '..'), path].map(
+    async (each) => (await stat(join(cache.blobs.folder, each))).mode & 0o777,
   )
-  assert.deepEqual(await Promise.all(modes), [0o755, 0o755, 0o755, 0o444])
+  assert.deepEqual(await Promise.all(modes), [0o700, 0o755, 0o755, 0o444])
   await cache.stop()
 })
 
@@ -109,7 +109,7 @@ test('a file that rotted behind its stamp has another checksum than it is told t
   const digest = blobDigest(bytes)
   await cache.blobs.write(digest, bytes)
   const told = cache.blobs.checkable(digest)
-  assert.deepEqual(told, { path: join(folder, cache.blobs.file(digest) ?? ''), crc32: crc32(bytes) })
+  assert.deepEqual(told, { path: join(cache.blobs.folder, cache.blobs.file(digest) ?? ''), crc32: crc32(bytes) })
   assert.ok(told)
   cache.blobs.recheck(digest)
   assert.ok(cache.blobs.has(digest), 'it is right')
@@ -133,7 +133,7 @@ test('a use is kept in the time of the file', async (t) => {
   const bytes = Buffer.from('object')
   const digest = blobDigest(bytes)
   await cache.blobs.write(digest, bytes)
-  const path = join(folder, cache.blobs.file(digest) ?? '')
+  const path = join(cache.blobs.folder, cache.blobs.file(digest) ?? '')
   await systemDisk.setMtime(path, 1_000_000_000_123)
   await cache.stop()
   const next = await openCache(folder)

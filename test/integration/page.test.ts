@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { type Browser, chromium, type Page } from 'playwright-core'
-import { mustRun, startCommand } from '../lab/command.ts'
+import { mustRun, runCommand, startCommand } from '../lab/command.ts'
+import { copyPackage } from '../lab/package-copy.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from './loopback-node.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -205,6 +206,30 @@ suite('the page of a mesh', { skip: existsSync(CHROMIUM) ? false : 'there is no 
     await page.screenshot({ path: join(PICTURES, 'mesh-lost.png'), fullPage: true })
     await page.getByRole('link', { name: /^make/ }).first().click()
     await says(page, 'Slowest files')
+  })
+
+  test('opens on a Mac by the printed link, then also without it, and shows others only the machines', async (t) => {
+    assert.ok(browser)
+    const hg = join(copyPackage(join(folder, 'mac'), join(ROOT, 'test/lab/mac/darwin.js')), 'bin/hg')
+    const env = { PATH: process.env['PATH'], HG_HOME: join(folder, 'mac-state'), HG_MDNS: 'off', HG_HTTP_PORT: '0' }
+    t.after(() => runCommand([hg, 'node', 'stop'], { env }))
+    const { stderr } = await runCommand([hg, 'node', 'start', '--detach', '--name', 'mac', '--port', '0'], { env })
+    const [link = '', plain = ''] = /(http:\S+)\?token=\w+/.exec(stderr) ?? assert.fail(stderr)
+    assert.ok((await mustRun([hg, 'node', 'status'], { env })).includes(link))
+    assert.doesNotMatch(await mustRun([hg, 'node', 'logs'], { env }), /token/)
+
+    const page = await browser.newPage()
+    await page.goto(plain)
+    await says(page, 'Builds are private')
+    await page.getByRole('row', { name: /^mac/ }).waitFor({ timeout: WAIT_MS })
+    for (const address of [link, plain]) {
+      await page.goto(address)
+      await says(page, /^1 machine, /)
+      assert.equal(page.url(), address, 'a bookmark keeps the token')
+    }
+    assert.deepEqual(await page.context().cookies(), [])
+    await mustRun([hg, 'node', 'restart'], { env })
+    assert.ok((await mustRun([hg, 'node', 'status'], { env })).includes(link.slice(plain.length)))
   })
 
   test('is one of the pages that a node describes and serves', async () => {

@@ -90,7 +90,7 @@ export class DiskBlobs implements BlobStore, PackedBlobs {
 
   constructor({ files }: BlobStoreComponents, { folder }: CacheFilesInit) {
     this.#files = files
-    this.folder = folder
+    this.folder = `${folder}/blobs`
   }
 
   has(digest: BlobDigest): boolean {
@@ -147,7 +147,7 @@ export class DiskBlobs implements BlobStore, PackedBlobs {
       const known = this.#files.get('blobs', digest)
       if (known !== undefined) this.#files.use(known)
       const isVerified = known?.bytes === bytes && this.#files.isUnchanged(known)
-      return { bytes, digest: isVerified ? undefined : digest, file: `${this.folder}/${pathOf('blobs', digest)}` }
+      return { bytes, digest: isVerified ? undefined : digest, file: `${this.folder}/${blobPath(digest)}` }
     }
     const release = this.hold(results.flat().map(({ digest }) => digest))
     return this.#threads.pack(results.map((outputs) => outputs.map(withFile))).finally(release)
@@ -162,7 +162,7 @@ export class DiskBlobs implements BlobStore, PackedBlobs {
     if (file === undefined) return undefined
     this.#files.use(file)
     if (!this.#files.isUnchanged(file) && this.#readNow(file) === undefined) return undefined
-    return pathOf('blobs', digest)
+    return blobPath(digest)
   }
 
   checkable(digest: BlobDigest, known?: number): CheckableFile | undefined {
@@ -172,7 +172,7 @@ export class DiskBlobs implements BlobStore, PackedBlobs {
     file.crc32 ??= known
     this.#handedOut.add(file)
     const crc = file.crc32 ?? this.#checksum(file)
-    return crc === undefined ? undefined : { path: `${this.folder}/${pathOf('blobs', digest)}`, crc32: crc }
+    return crc === undefined ? undefined : { path: `${this.folder}/${blobPath(digest)}`, crc32: crc }
   }
 
   content(digest: BlobDigest): StoredContent | undefined {
@@ -280,4 +280,8 @@ export class RecentBlobs {
       this.#bytes -= length
     }
   }
+}
+
+function blobPath(digest: BlobDigest): string {
+  return pathOf('blobs', digest).slice('blobs/'.length)
 }

@@ -1,8 +1,9 @@
 import { unavailableLabel } from '../../status/machine-jobs.ts'
-import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
+import { isNodeStatus } from '../../status/snapshot.ts'
 import { type Command, JSON_FLAG } from '../command.ts'
 import { EXIT, noNode } from '../exit-codes.ts'
 import { type FrozenStatus, isFrozenStatus } from '../nodes/other-version.ts'
+import { type LinkedStatus, pageLink, withToken } from '../nodes/page-link.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { factTable, type TableCell } from '../terminal/text-table.ts'
 import { counted, dayAndTime, duration } from '../terminal/wording.ts'
@@ -17,7 +18,7 @@ export const nodeStatusCommand: Command = {
     const paint = paintFor(terminal.columns, env)
     const table = () =>
       isNodeStatus(status)
-        ? statusTable(status, clock.wallTime(), paint)
+        ? statusTable(withToken(status), clock.wallTime(), paint)
         : factTable(frozenFacts(status, clock.wallTime()), paint)
     terminal.out(flags.json === true ? `${JSON.stringify(status)}\n` : table())
     return EXIT.ok
@@ -33,7 +34,7 @@ function frozenFacts({ name, version, startedAt, pid }: FrozenStatus, now: numbe
 }
 
 /** Formats the output of `hg node status`. `now` is in milliseconds since 1970. */
-export function statusTable(status: NodeStatus, now: number, paint: Paint = PLAIN): string {
+export function statusTable(status: LinkedStatus, now: number, paint: Paint = PLAIN): string {
   const until = status.pausedUntil ? ` until ${dayAndTime(status.pausedUntil, now)}` : ''
   const shared = status.sharesCores ? ' (another user’s node offers this machine’s cores)' : ''
   const facts: readonly (readonly [string, TableCell])[] = [
@@ -45,7 +46,7 @@ export function statusTable(status: NodeStatus, now: number, paint: Paint = PLAI
     ['mesh', `${counted(status.peers + 1, 'node')}, ${counted(status.meshSlots, 'slot')}`],
     ['coordinator', status.coordinator === null ? 'none' : status.coordinator.name],
     ['port', status.port === 0 ? 'none, until this machine invites or joins others' : String(status.port)],
-    ['status pages', status.httpPort === 0 ? 'none' : `${status.httpHost} port ${status.httpPort}`],
+    ['status pages', status.httpPort === 0 ? 'none' : pageLink(status)],
     ['sandbox', status.sandboxMissing ?? 'yes'],
     ...(status.failing
       ? ([['compiles for others', { text: `cannot be run: ${status.failing}`, paint: paint.bad }]] as const)

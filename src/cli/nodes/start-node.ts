@@ -28,6 +28,7 @@ import { keyAnswers } from './key-change.ts'
 import { logFile } from './log-file.ts'
 import { nodeBanner } from './node-banner.ts'
 import { isFrozenStatus } from './other-version.ts'
+import { withToken } from './page-link.ts'
 import { hasEnded } from './processes.ts'
 import { answerRestart, replaceProcess } from './restart.ts'
 import { LIVE_SETTINGS, settingsAnswers } from './settings-answers.ts'
@@ -130,7 +131,8 @@ export async function runNode(
     node = await withStartLock({ ...context, starts: startsNode, waiting }, stateDirectory, work, interrupted)
     flushCompileCache() // The next start would reject bytecode that is saved after V8's flags have changed.
     tuneV8() // Only now: with changed flags, V8 recompiles Node's built-in modules.
-    if (isFirst || isReplaced) terminal.err(nodeBanner(node.status(), settings))
+    const shown = process.stderr.isTTY ? withToken(node.status()) : node.status() // A log must not hold the token.
+    if (isFirst || isReplaced) terminal.err(nodeBanner(shown, settings))
     isReplaced = false
     const signal = AbortSignal.any([interrupted, ended.signal])
     if (isFirst)

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
-import { globSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { copyFileSync, globSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { agentAddress } from '../../../src/base/launcher/agent-address.ts'
 import { eventually, NotYet } from '../../lab/eventually.ts'
 import { copyTree, debianSource, debianSourceMissing } from '../../lan/builds/debian-source.ts'
 import { undo } from '../undo.ts'
@@ -92,5 +93,17 @@ test('a Windows machine builds with another one, and finds results again', { ski
   }
 
   assert.match((await windows.run('hg doctor')).stdout, /^ok +launcher: .*launcher\.exe$/m)
+  const link = /^status pages +(\S+)/m.exec((await windows.run('hg node status')).stdout)?.[1] ?? ''
+  const builds = async (url: string) => (await fetch(url.replace(/\/(\?|$)/, '/builds$1'))).status
+  assert.deepEqual([await builds(link), await builds(link.replace(/\?.*/, ''))], [200, 403])
   for (const node of ['client', 'worker']) assert.equal((await windows.run('hg node stop', node)).exitCode, 0)
+
+  // Another user takes the name of the pipe.
+  copyFileSync(join(import.meta.dirname, 'foreign-pipe.c'), join(windows.work, 'foreign-pipe.c'))
+  assert.equal((await windows.run('gcc foreign-pipe.c -o foreign-pipe.exe')).exitCode, 0)
+  assert.equal((await windows.run(`foreign-pipe.exe ${agentAddress('X:\\home\\client', 'win32')}`)).exitCode, 0)
+  const refused = await windows.run('hg node status')
+  assert.match(refused.stderr, /belongs to another user/)
+  assert.equal((await windows.run('hgbuild make three.o')).exitCode, 0)
+  assert.match(readFileSync(join(windows.work, 'received'), 'latin1'), /^\.+$/)
 })

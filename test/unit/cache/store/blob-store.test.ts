@@ -10,7 +10,7 @@ test('what was written is read', async () => {
   assert.equal(await cache.blobs.write(digest, bytes), true)
   assert.equal(cache.blobs.has(digest), true)
   assert.deepEqual(await cache.blobs.read(digest), bytes)
-  assert.equal(cache.blobs.file(digest), `blobs/${digest.slice(0, 2)}/${digest.slice(2)}`)
+  assert.equal(cache.blobs.file(digest), `${digest.slice(0, 2)}/${digest.slice(2)}`)
 })
 
 test('an empty blob is a blob', async () => {
