@@ -1,29 +1,30 @@
 import assert from 'node:assert/strict'
-import { readFileSync, rmSync } from 'node:fs'
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { after, before, suite, test } from 'node:test'
+import { after, before, suite, type TestContext, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import type { Command } from '../../../src/cli/command.ts'
 import type { JobStatus } from '../../../src/status/job-listing.ts'
-import { describeResult, runCommand } from '../../lab/command.ts'
 import { flushNodes, nodeListens } from '../../lab/nodes.ts'
 import { storageToolsMissing } from '../../setup/storage-tools.ts'
 import { startFaultyStorage } from '../storage/faulty-storage.ts'
 import { BUCKET } from '../storage/minio.ts'
 import { PATIENT, SmallProject } from '../storage/small-project.ts'
 import { undo } from '../undo.ts'
-import { buildReleased, LAST_RELEASE, RELEASES, releasedMissing } from './released-program.ts'
-import { bothOffer, PRESENT } from './version-node.ts'
+import { type Installed, installed } from './installed-version.ts'
+import { buildReleased, LAST_RELEASE, releasedMissing } from './released-program.ts'
+import { PRESENT } from './version-node.ts'
 
-const REPORTS = ['node status', 'peers', 'stats', 'jobs', 'cache stats', 'config list', 'toolchains', 'network list']
+const REPORTS = ['node status', 'peers', 'stats', 'jobs', 'cache stats', 'config list', 'toolchains']
+const MESH_KEY = `${'ab'.repeat(32)}\n`
 const ROUTES = ['/healthz', '/status', '/workers', '/jobs', '/builds', '/openapi.json']
 /** The paths of the lists that are the body of a report or route. */
 const MAIN_LIST = /^(?:[^:]*|peers:peers|jobs:jobs|config list:settings)$/
 
-suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing(LAST_RELEASE.commit) }, () => {
+suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing() }, () => {
   let released = ''
   before(async () => {
-    released = await buildReleased(LAST_RELEASE.commit)
+    released = await buildReleased()
   })
   after(() => rmSync(released, { recursive: true, force: true, maxRetries: 3 }))
 
@@ -31,139 +32,87 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
     assertIncludes(await commandLinesOf(PRESENT), await commandLinesOf(released))
   })
 
-  test('its state opens whole, and reports keep their fields', async (t) => {
+  for (const hasKey of [false, true]) {
+    const machine = (t: TestContext, env: Readonly<Record<string, string>> = {}) => {
+      const project = new SmallProject(t, env)
+      if (hasKey) writeFileSync(join(project.path, 'state/home/mesh.key'), MESH_KEY, { mode: 0o600 })
+      return project
+    }
+    const mesh = hasKey ? 'with a mesh key' : 'without a mesh key'
+
+    test(`${mesh}, its state opens whole, and reports keep their fields`, async (t) => {
+      const project = machine(t)
+      const [old, present] = [installed(released, project), installed(PRESENT, project)]
+      await old.run('hg config set name upgraded')
+      await old.start()
+      await buildWithAdvice(old, 'make')
+      const fields = await fieldsOf(old, 'a.c')
+      assert.ok(fields.includes('build:explanation:bestChange:code'))
+      await old.run('hg pause 1h')
+      const state = await stateOf(old)
+      await old.run('hg node stop')
+
+      await present.start()
+      assert.equal(state.jobs.length, 2)
+      assert.deepEqual(await stateOf(present), state)
+      await present.run('hg cache verify')
+      assert.match(await present.run('hgbuild make -B'), /2 compiles: 2 cached/)
+      await present.run('hg resume')
+      await buildWithAdvice(present, 'make secret.o')
+      assertIncludes(await fieldsOf(present, 'secret.c'), fields)
+      if (hasKey) assert.equal(project.read('state/home/mesh.key'), MESH_KEY)
+    })
+
+    test(`${mesh}, its archive gives hits`, async (t) => {
+      const [old, present] = [installed(released, machine(t)), installed(PRESENT, machine(t))]
+      await old.run('hgbuild make')
+      await old.run('hg cache export results')
+      await present.run('hg cache import', join(old.project.path, 'results'))
+      assert.match(await present.run('hgbuild make'), /2 compiles: 2 cached/)
+      assert.deepEqual(present.object(), old.object())
+    })
+
+    test(`${mesh}, its bucket gives hits`, { skip: storageToolsMissing() }, async (t) => {
+      const storage = await startFaultyStorage()
+      undo(t, () => storage.stop())
+      const env = { ...storage.env, HG_CACHE_REMOTE: `s3://${BUCKET}/upgrade` }
+      const old = installed(released, machine(t, env))
+      await old.run('hgbuild make')
+      await old.run('hg cache flush')
+      const present = installed(PRESENT, machine(t, { ...env, ...PATIENT, HG_CACHE_REMOTE_MODE: 'read-only' }))
+      await present.project.connectToStorage()
+      await present.run('hgbuild make a.o')
+      await flushNodes(present.project)
+      assert.equal((await present.json('jobs')).jobs[0].cache, 'storage')
+      assert.deepEqual(present.object(), old.object())
+    })
+  }
+
+  test('its cached commands are hits', { skip: process.platform !== 'linux' && 'needs Linux' }, async (t) => {
     const project = new SmallProject(t)
     const [old, present] = [installed(released, project), installed(PRESENT, project)]
-    await old.run('hg config set name upgraded')
-    await old.run('hg mesh key new')
+    project.write('Makefile', 'sum: a.c\n\tawk "BEGIN { for (i = 0; i < 1e7; i++) n += i; print n }" > sum\n')
     await old.start()
-    await buildWithAdvice(old, 'make')
-    const fields = await fieldsOf(old, 'a.c')
-    assert.ok(fields.includes('build:explanation:bestChange:code'))
-    await old.run('hg pause 1h')
-    const state = await stateOf(old)
+    await old.run('hgbuild --cache-commands make')
     await old.run('hg node stop')
-
+    rmSync(join(project.path, 'sum'))
     await present.start()
-    assert.equal(state.jobs.length, 2)
-    assert.deepEqual(await stateOf(present), state)
-    await present.run('hg cache verify')
-    assert.match(await present.run('hgbuild make -B'), /2 compiles: 2 cached/)
-    await present.run('hg resume')
-    await buildWithAdvice(present, 'make secret.o')
-    assertIncludes(await fieldsOf(present, 'secret.c'), fields)
+    assert.match(await present.run('hgbuild --cache-commands make'), /1 other command: 1 cached/)
   })
 
-  test('if its node runs from another installation, the advice leads to this version', async (t) => {
+  test('the calls that ran while its node was stopped are counted', async (t) => {
     const project = new SmallProject(t)
-    const present = installed(PRESENT, project)
-    await installed(released, project).start()
-    assert.match(await present.run('hg peers'), /: `hg node restart`\n$/)
-    assert.match(await present.run('hg node restart'), /: `hg node stop`, then `hg node start`\n$/)
-    await present.run('hg node stop')
+    const [old, present] = [installed(released, project), installed(PRESENT, project)]
+    await old.run('hgbuild make')
+    await old.run('hg node stop')
+    project.write('a.c', 'int a(void) { return 4; }\n')
+    await old.run('hgbuild make')
+    assert.match(project.read('state/home/hit-reports'), /^ran\t/m)
     await present.start()
-    assert.doesNotMatch(await present.run('hg peers'), /still runs/)
-  })
-
-  test('its archive gives hits', async (t) => {
-    const [old, present] = [installed(released, new SmallProject(t)), installed(PRESENT, new SmallProject(t))]
-    await old.run('hgbuild make')
-    await old.run('hg cache export results')
-    await present.run('hg cache import', join(old.project.path, 'results'))
-    assert.match(await present.run('hgbuild make'), /2 compiles: 2 cached/)
-    assert.deepEqual(present.object(), old.object())
-  })
-
-  test('its bucket gives hits', { skip: storageToolsMissing() }, async (t) => {
-    const storage = await startFaultyStorage()
-    undo(t, () => storage.stop())
-    const env = { ...storage.env, HG_CACHE_REMOTE: `s3://${BUCKET}/upgrade` }
-    const old = installed(released, new SmallProject(t, env))
-    await old.run('hgbuild make')
-    await old.run('hg cache flush')
-    const present = installed(
-      PRESENT,
-      new SmallProject(t, { ...env, HG_CACHE_REMOTE_MODE: 'read-only', HG_LOOKUP_GRACE_MS: '10000' }),
-    )
-    await present.project.connectToStorage()
-    await present.run('hgbuild make a.o')
-    await flushNodes(present.project)
-    assert.equal((await present.json('jobs')).jobs[0].cache, 'storage')
-    assert.deepEqual(present.object(), old.object())
-  })
-
-  test('its nodes compile for this version, and the other way round', async (t) => {
-    const old = installed(released, new SmallProject(t, PATIENT))
-    const present = installed(PRESENT, new SmallProject(t, PATIENT))
-    await old.start('--name', 'old', '--slots', '16')
-    await present.start('--name', 'present', '--peer', `127.0.0.1:${(await old.json('node status')).port}`)
-    for (const compiler of ['gcc', 'g++']) {
-      await bothOffer(compiler, present.project.env['HG_HOME'] ?? '', old.project)
-      for (const [worker, client] of Object.entries({ old: present, present: old })) {
-        const told = await client.run(`hgbuild -v --no-cache --no-fallback ${compiler} -c a.c`)
-        assert.ok(told.includes(`[remote ${worker}]`), told)
-        const remote = client.object()
-        await client.project.run(compiler, '-c', 'a.c')
-        assert.deepEqual(remote, client.object())
-      }
-    }
-
-    await t.test('each gets the results that the other has compiled', async () => {
-      for (const [source, first, second] of [
-        ['b.c', old, present],
-        ['secret.c', present, old],
-      ] as const) {
-        await first.run(`hgbuild --no-fallback gcc -c ${source} -o a.o`)
-        // A release has no request for a flush, but answers this only when the result is stored.
-        await first.run(`hg why ${source}`)
-        await flushNodes(present.project)
-        assert.match(await second.run(`hgbuild -v gcc -c ${source} -o a.o`), /^\[cache/m)
-        assert.deepEqual(second.object(), first.object())
-      }
-    })
+    await flushNodes(project)
+    assert.equal((await present.json('jobs')).jobs.length, 3)
   })
 })
-
-test('a compile with an option that 0.7.0 does not know runs on the client', {
-  skip: releasedMissing(RELEASES['0.7.0']),
-}, async (t) => {
-  const released = await buildReleased(RELEASES['0.7.0'])
-  undo(t, () => rmSync(released, { recursive: true, force: true, maxRetries: 3 }))
-  const old = installed(released, new SmallProject(t, PATIENT))
-  const present = installed(PRESENT, new SmallProject(t, PATIENT))
-  await old.start('--name', 'old', '--slots', '16')
-  await present.start('--name', 'present', '--peer', `127.0.0.1:${(await old.json('node status')).port}`)
-  const call = ['clang', '-g', '-mllvm', '-dwarf-linkage-names=Abstract', '-c', 'a.c']
-  await bothOffer('clang', present.project.env['HG_HOME'] ?? '', old.project)
-  const peer = `HG_PEER=${(await nodeListens(old.project)).id}`
-  const told = await present.project.run('env', peer, join(PRESENT, 'bin/hgbuild'), '-v', ...call)
-  assert.match(told, /\[local peers-unable]/)
-  const ours = present.object()
-  await present.project.run(...call)
-  assert.deepEqual(ours, present.object())
-})
-
-type Installed = ReturnType<typeof installed>
-
-/** The package in `program`, on the machine of a project. */
-function installed(program: string, project: SmallProject) {
-  const succeed = async (line: string, ...more: string[]) => {
-    const [name = '', ...args] = line.split(' ')
-    const result = await runCommand([join(program, 'bin', name), ...args, ...more], {
-      cwd: project.path,
-      env: project.env,
-    })
-    assert.equal(result.exitCode, 0, describeResult(result))
-    return result
-  }
-  return {
-    project,
-    run: async (line: string, ...more: string[]) => (await succeed(line, ...more)).stderr,
-    json: async (line: string) => JSON.parse((await succeed(`hg ${line} --json`)).stdout),
-    start: (...flags: string[]) => succeed('hg node start --detach', ...flags),
-    object: () => readFileSync(join(project.path, 'a.o')),
-  }
-}
 
 /** `bestChange` is null unless a change would save much time, so this build sleeps for a third of its time or more. */
 function buildWithAdvice({ run }: Installed, command: string): Promise<string> {
@@ -180,12 +129,12 @@ async function commandLinesOf(program: string): Promise<readonly string[]> {
 }
 
 async function stateOf({ json }: Installed) {
-  const { id, name, meshOpen, pausedUntil } = await json('node status')
+  const { id, name, pausedUntil } = await json('node status')
   const jobs: Record<string, unknown>[] = (await json('jobs')).jobs
   return {
     id,
     name,
-    meshOpen,
+
     pausedUntil,
     jobs: jobs.map(({ id, build, subject, reason }) => [id, build, subject, reason]),
   }

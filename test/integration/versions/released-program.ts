@@ -7,24 +7,13 @@ import { keepFolder } from '../../../scripts/packages/keep-folder.ts'
 import { mustRun } from '../../lab/command.ts'
 import { cacheFolder } from '../../lan/builds/debian-source.ts'
 
-/** The commits of the versions that people have: what they said, wrote and kept goes on to be understood. */
-export const RELEASES = {
-  '0.1.0': '610e2c49731b709931cec873e524da17655781a5',
-  '0.2.0': '7c571f559e386231a510a80e4bbbffa322cda44f',
-  '0.3.0': '9cb6c994debcbbcbd04d5a75a5ec02729df5973b',
-  '0.4.0': 'a9f6fa69e44c7da42f9cefcf38d9911930d1fb7f',
-  '0.5.0': '8b50b0eaf3a5c26793be22fcf5eaf6efdc9618b9',
-  '0.6.0': '43a59d7fd9e27786d111f198eff8cbfc7655e313',
-  '0.7.0': '43b28b95918ea872040d716c852405504d1a5c4a',
-  '0.8.0': 'ad6c968479482c6279d63368f8c31f1c28614fe6',
-} as const
-
-export const LAST_RELEASE = { version: '0.8.0', commit: RELEASES['0.8.0'] } as const
+/** The version that people have: what it stored must open whole. */
+export const LAST_RELEASE = { version: '0.9.0', commit: 'fd887ce5c9f5b3c17cf03e0dfc276c7b0f1f00e5' } as const
 
 const ROOT = join(import.meta.dirname, '../../..')
 
 /** Why the released version cannot be had here; false when it can. */
-export function releasedMissing(commit: string = RELEASES['0.1.0']): string | false {
+export function releasedMissing(commit: string = LAST_RELEASE.commit): string | false {
   const asked = spawnSync('git', ['-C', ROOT, 'cat-file', '-e', `${commit}^{commit}`], { encoding: 'utf8' })
   if (asked.status === 0) return false
   const why = asked.error?.message ?? asked.stderr.trim()
@@ -32,7 +21,7 @@ export function releasedMissing(commit: string = RELEASES['0.1.0']): string | fa
 }
 
 /** A built copy of a release, to be removed after use. The build itself is kept in the tests' cache. */
-export async function buildReleased(commit: string = RELEASES['0.1.0']): Promise<string> {
+export async function buildReleased(commit: string = LAST_RELEASE.commit): Promise<string> {
   const kept = join(cacheFolder(), `release-${commit}-${process.arch}`)
   if (!existsSync(kept)) await buildInto(kept, commit)
   const copy = realpathSync(mkdtempSync(join(tmpdir(), 'hg-released-')))
