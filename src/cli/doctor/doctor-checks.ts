@@ -18,14 +18,14 @@ import { isNodeStatus, isWorkerList } from '../../status/snapshot.ts'
 import { isFaultyList } from '../../status/verification.ts'
 import type { ToolCheck } from '../../tools/definition.ts'
 import { TOOLS } from '../../tools/registry.ts'
-import { type AskAgent, identifyCompilers, isAnything, isSilence } from '../agent-client.ts'
+import { type AskAgent, identifyCompilers, isSilence } from '../agent-client.ts'
 import { checkCompatible } from '../cc/compatible-check.ts'
 import { checkScanner } from '../cc/scanner-check.ts'
 import { hgPrograms, programsNamed } from '../command-name.ts'
 import { currentFolder } from '../current-folder.ts'
 import { faultyNotice } from '../faulty-notice.ts'
 import { settingsWarnings } from '../nodes/node-settings.ts'
-import { isFrozenStatus, isUsable, otherVersionNotice } from '../nodes/other-version.ts'
+import { isFrozen, isFrozenStatus, isUsable, otherVersionNotice } from '../nodes/other-version.ts'
 import { launcherFile, nativeRemedy, packageFolder, packageVersion } from '../package-folder.ts'
 import { byteSize, counted } from '../terminal/wording.ts'
 import { launcherProgram } from '../wrappers/launcher-program.ts'
@@ -65,17 +65,20 @@ export const CHECKS: readonly Check[] = [
 
 export async function runChecks(context: CheckContext): Promise<readonly Finding[]> {
   const findings: Finding[] = []
-  // A stopped node would otherwise keep each check waiting.
-  const silence = await context.ask('status', isAnything).then(
-    () => undefined,
-    (error: unknown) => (isSilence(error) ? error : undefined),
+  // A stopped node would otherwise keep each check waiting. One of another release counts as absent after its own check.
+  const ask = await context.ask('status', isFrozenStatus).then(
+    (node): AskAgent => (node === undefined || isUsable(node, packageVersion) ? context.ask : onlyFrozen(context.ask)),
+    (error: unknown): AskAgent => (isSilence(error) ? () => Promise.reject(error) : context.ask),
   )
-  const ask: AskAgent = silence === undefined ? context.ask : () => Promise.reject(silence)
   for (const { name, run } of CHECKS) {
     const found = [await run({ ...context, ask })].flat()
     findings.push(...found.map((diagnosis) => ({ check: name, ...diagnosis })))
   }
   return findings
+}
+
+function onlyFrozen(ask: AskAgent): AskAgent {
+  return async (question, shape) => (isFrozen(question, shape) ? ask(question, shape) : undefined)
 }
 
 /** The timeout for commands such as `cc --version`. */

@@ -1,14 +1,11 @@
 import type { Clock } from '../../base/clock.ts'
-import { added, fields, flag, list, number, type Shaped, text } from '../../base/data/shape.ts'
+import { added, fields, flag, list, number, type Shape, type Shaped, text } from '../../base/data/shape.ts'
 import { isOlder, minorRelease } from '../../base/data/versions.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { hasEnded } from './processes.ts'
 
 // A node keeps running across an upgrade. Spec: docs/protocols/launcher.md, "Nodes of another version".
-
-/** The queries that a node of any version understands. */
-const FROZEN_QUERIES: ReadonlySet<string> = new Set(['status', 'stop', 'restart'])
 
 /** The part of the answer to `status` that never changes. */
 export const isFrozenStatus = fields({
@@ -24,6 +21,11 @@ export const isFrozenStatus = fields({
   leavesWhenIdle: added(flag),
 })
 export type FrozenStatus = Shaped<typeof isFrozenStatus>
+
+/** Whether a node of any version understands this query. */
+export function isFrozen(question: string, shape: Shape<unknown>): boolean {
+  return question === 'status' ? shape === isFrozenStatus : question === 'stop' || question === 'restart'
+}
 
 /** Whether a program of this version can use the node. */
 export function isUsable(node: Pick<FrozenStatus, 'version'>, version: string): boolean {
@@ -47,8 +49,7 @@ export function otherVersionNotice(
 export function askingOnlyOwnRelease(ask: AskAgent, version: string): AskAgent {
   let isChecked = false
   return async (question, shape, args, maxMs) => {
-    const isFrozen = question === 'status' ? shape === (isFrozenStatus as unknown) : FROZEN_QUERIES.has(question)
-    if (!isFrozen && !isChecked) {
+    if (!isFrozen(question, shape) && !isChecked) {
       const node = await ask('status', isFrozenStatus, undefined, maxMs)
       if (node === undefined) return undefined
       if (!isUsable(node, version)) {

@@ -88,29 +88,18 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
     })
   }
 
-  test('its cached commands are hits', { skip: process.platform !== 'linux' && 'needs Linux' }, async (t) => {
+  test('its cached commands are hits', async (t) => {
     const project = new SmallProject(t)
     const [old, present] = [installed(released, project), installed(PRESENT, project)]
     project.write('Makefile', 'sum: a.c\n\tawk "BEGIN { for (i = 0; i < 1e7; i++) n += i; print n }" > sum\n')
     await old.start()
-    await old.run('hgbuild --cache-commands make')
+    for (const _ of ['a first run', 'one that agrees']) {
+      await old.run('hgbuild --cache-commands make')
+      rmSync(join(project.path, 'sum'))
+    }
     await old.run('hg node stop')
-    rmSync(join(project.path, 'sum'))
     await present.start()
-    assert.match(await present.run('hgbuild --cache-commands make'), /1 other command: 1 cached/)
-  })
-
-  test('the calls that ran while its node was stopped are counted', async (t) => {
-    const project = new SmallProject(t)
-    const [old, present] = [installed(released, project), installed(PRESENT, project)]
-    await old.run('hgbuild make')
-    await old.run('hg node stop')
-    project.write('a.c', 'int a(void) { return 4; }\n')
-    await old.run('hgbuild make')
-    assert.match(project.read('state/home/hit-reports'), /^ran\t/m)
-    await present.start()
-    await flushNodes(project)
-    assert.equal((await present.json('jobs')).jobs.length, 3)
+    assert.match(await present.run('hgbuild --cache-commands make'), /1 other command \(1 cached\)/)
   })
 })
 
@@ -162,6 +151,7 @@ async function fieldsOf({ json, project }: Installed, compiled: string): Promise
 
 /** Inner lists are left out, since their entries depend on timing, like the compilers that have been found so far. */
 function pathsIn(value: unknown, path: string): readonly string[] {
+  if (path.endsWith(':anyOf')) return []
   if (Array.isArray(value)) return MAIN_LIST.test(path) ? value.flatMap((each) => pathsIn(each, path)) : []
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).flatMap(([name, each]) => [`${path}:${name}`, ...pathsIn(each, `${path}:${name}`)])

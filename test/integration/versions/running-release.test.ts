@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { cpSync, rmSync } from 'node:fs'
+import { cpSync, globSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { packageVersion } from '../../../src/cli/package-folder.ts'
@@ -83,8 +83,10 @@ suite(`the programs of ${LAST_RELEASE.version} beside this version`, { skip: rel
   test('its launcher runs the real compiler, until a build has replaced the wrapper that a tree recorded', async (t) => {
     const project = new SmallProject(t)
     const [old, present] = [installed(released, project), installed(PRESENT, project)]
-    const recorded = (await old.attempt('hgbuild sh -c', 'command -v gcc')).stdout.trim()
-    assert.ok(recorded.startsWith(project.path), recorded)
+    await old.run('hgbuild true')
+    const [recorded = assert.fail('no wrapper')] = globSync(
+      join(project.path, 'state/home-compilers/path-*/usr/bin/gcc'),
+    )
     await old.run('hg node stop')
     await present.start()
     const jobsAfterCompile = async () => {
