@@ -29,7 +29,8 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
   after(() => rmSync(released, { recursive: true, force: true, maxRetries: 3 }))
 
   test('its commands and flags still exist', async () => {
-    assertIncludes(await commandLinesOf(PRESENT), await commandLinesOf(released))
+    const kept = (await commandLinesOf(released)).filter((line) => !line.startsWith('network ')) // Every mesh has a key.
+    assertIncludes(await commandLinesOf(PRESENT), kept)
   })
 
   for (const hasKey of [false, true]) {
@@ -95,11 +96,13 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
     await old.start()
     for (const _ of ['a first run', 'one that agrees']) {
       await old.run('hgbuild --cache-commands make')
+      await flushNodes(project)
       rmSync(join(project.path, 'sum'))
     }
     await old.run('hg node stop')
     await present.start()
-    assert.match(await present.run('hgbuild --cache-commands make'), /1 other command \(1 cached\)/)
+    const summary = await present.run('hgbuild --cache-commands make')
+    assert.match(summary, /1 other command \(1 cached\)/, (await present.attempt('hg why')).stdout)
   })
 })
 
@@ -146,12 +149,11 @@ async function fieldsOf({ json, project }: Installed, compiled: string): Promise
   const job = jobs.find(({ subject }) => subject === compiled) ?? assert.fail(`no job for ${compiled}`)
   for (const [name, route] of Object.entries({ job: `/jobs/${id}/${job.id}`, build: `/builds/${job.build}` }))
     fields.push(...pathsIn(await (await get(route)).json(), name))
-  return fields
+  return fields.filter((path) => !path.endsWith(':anyOf')) // A field may cease to be null.
 }
 
 /** Inner lists are left out, since their entries depend on timing, like the compilers that have been found so far. */
 function pathsIn(value: unknown, path: string): readonly string[] {
-  if (path.endsWith(':anyOf')) return []
   if (Array.isArray(value)) return MAIN_LIST.test(path) ? value.flatMap((each) => pathsIn(each, path)) : []
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).flatMap(([name, each]) => [`${path}:${name}`, ...pathsIn(each, `${path}:${name}`)])

@@ -96,6 +96,7 @@ describe('what contenders say they did', () => {
       byCache: { local: 4 },
       byPeer: { h2: 5 },
       byReason,
+      ...{ savedCpuMs: {}, byClient: {}, cpuMsByClient: {}, ahead: {} },
     }
     assert.deepEqual(hybridgridCounts(JSON.stringify(stats)), { remote: 5, hits: 4, strays: 2, alongside: 3 })
     assert.throws(() => hybridgridCounts('{"remote":"five"}'), /another shape/)

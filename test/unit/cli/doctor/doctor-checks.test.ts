@@ -71,5 +71,5 @@ const OWN = {
   ...{ name: 'here', id: '12D3', arch: 'x64', os: 'linux', slots: 0, running: 0, queued: 0, load: 0, toolchains: [] },
   ...{ role: 'worker', coordinator: false, coordinatorRole: false, sandboxed: true, latencyMs: null },
   ...{ upMs: 1, cacheBytes: 1, version: '0.1.0', self: true },
-  ...{ fetchedPercent: null, failing: false, foundBy: null, foundInMs: null },
+  ...{ joined: true, fetchedPercent: null, failing: false, foundBy: null, foundInMs: null },
 }
