@@ -32,38 +32,41 @@ export class MeshNews {
     this.#saved = new SavedState(components, () => encode({ told: this.#told }))
   }
 
-  /** Returns the lines to show now. */
+  /** Returns the lines for a summary. */
   take(): readonly string[] {
-    const { unreached, hasMembers, formerPeers, joins } = this.#components
+    const { unreached, hasMembers, joins } = this.#components
     const heard = unreached()
-    const former = this.#told.includes(UPGRADE) ? [] : formerPeers()
-    const isNew = ({ reason, id = '' }: UnreachedPeer) => reason === 'other-key' && !this.#told.includes(id)
-    const nearby = heard.some(isNew) && !hasMembers() ? heard.filter(isNew) : []
-    const told = [...nearby.flatMap(({ id }) => id ?? []), ...(former.length > 0 ? [UPGRADE] : [])]
-    if (told.length > 0) {
-      this.#told = [...this.#told, ...told].slice(-TOLD_MAX)
-      this.#saved.changed()
-    }
-    const lines = [
+    const unnamed = heard.filter(({ reason, id = '' }) => reason === 'other-key' && !this.#told.includes(id))
+    const nearby = unnamed.length > 0 && !hasMembers() ? unnamed : []
+    this.#note(nearby.map(({ id = '' }) => id))
+    return [
       ...joins.splice(0),
-      ...(former.length > 0 ? [upgradeNotice(former)] : []),
+      ...this.takeUpgrade(),
       ...(nearby.length > 0 ? [nearbyNotice(nearby)] : []),
       ...heard.flatMap(({ reason, problem, hint }) => (reason === 'other-version' ? `${problem}; ${hint}` : [])),
     ]
-    return lines
+  }
+
+  /** Says once whom to invite after a mesh without a key has fallen apart. */
+  takeUpgrade(): readonly string[] {
+    const names = this.#told.includes(UPGRADE) ? [] : this.#components.formerPeers()
+    if (names.length === 0) return []
+    this.#note([UPGRADE])
+    return [
+      `every mesh now has a key, so these machines and their cached results are no longer used: ${listed(names)}; ` +
+        'run `hg mesh invite` on one machine, and `hg mesh join CODE` on each of the others that you trust',
+    ]
   }
 
   flush(): Promise<void> {
     return this.#saved.flush()
   }
-}
 
-/** Says whom to invite after a mesh without a key has fallen apart. */
-function upgradeNotice(names: readonly string[]): string {
-  return (
-    `every mesh now has a key, so these machines and their cached results are no longer used: ${listed(names)}; ` +
-    'run `hg mesh invite` on one machine, and `hg mesh join CODE` on each of the others that you trust'
-  )
+  #note(told: readonly string[]): void {
+    if (told.length === 0) return
+    this.#told = [...this.#told, ...told].slice(-TOLD_MAX)
+    this.#saved.changed()
+  }
 }
 
 function nearbyNotice(nearby: readonly UnreachedPeer[]): string {

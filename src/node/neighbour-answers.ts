@@ -35,6 +35,7 @@ export function neighbourAnswers(
     ['nearby-peers', () => mesh.refresh().then(neighbours.unreached)],
     ['look-for-peers', neighbours.look],
     ['mesh-news', () => news.take()],
+    ['upgrade-news', () => news.takeUpgrade()],
     ...membership.answers(mesh),
   ]
 }

@@ -3,7 +3,8 @@ import type { UnreachedPeer } from './unreached.ts'
 
 /** The machines that mDNS has found, but that have another key or version, as `/workers` and `hg peers` list them. */
 export function notJoined(unreached: readonly UnreachedPeer[]): readonly WorkerStatus[] {
-  return unreached.filter(isNotJoined).map(({ id = '', name, version, address, problem, hint, reason }) => ({
+  const sorted = unreached.filter(isNotJoined).toSorted((a, b) => (`${a.name} ${a.id}` < `${b.name} ${b.id}` ? -1 : 1))
+  return sorted.map(({ id = '', name, version, address, problem, hint, reason }) => ({
     name: name ?? address,
     version: version ?? '',
     id,

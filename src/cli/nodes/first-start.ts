@@ -27,7 +27,7 @@ export async function findMembers(
   const { ask, env, terminal } = context
   const isInteractive = env.CI === undefined && (await isAtTerminal()) // A code must not end up in a job's log.
   const node = await runningNode(context)
-  if (isInteractive || isDetached) for (const line of await meshNews(ask)) terminal.err(`  ${line}\n`)
+  if (isInteractive || isDetached) for (const line of await meshNews(ask, 'upgrade-news')) terminal.err(`  ${line}\n`)
   if (node.hasMembers) {
     if (trustsNetwork) terminal.err(HAS_MESH)
   } else if (trustsNetwork) {
