@@ -7,6 +7,6 @@ build:
     HG_PEERS: workers.hybridgrid.svc.cluster.local:9000
     HG_CACHE_REMOTE: s3://$CACHE_BUCKET/$CI_PROJECT_PATH_SLUG
   script:
-    # Without its key, the job's node would admit anyone in the cluster.
+    # Without its key, the job would get no workers, and would accept any result in the bucket.
     - test -f "$HG_MESH_KEY"
     - hgbuild make -j16

@@ -24,7 +24,7 @@ function hybridgridPage(): string {
     NAME: ['hybridgrid, hg \\- compile C, C++ and Rust on all machines of a local network'],
     SYNOPSIS: [roff('`hybridgrid` COMMAND [OPTIONS]'), '.br', roff('`hg` COMMAND [OPTIONS]')],
     DESCRIPTION: paragraphs(
-      'Each machine runs a node, a background process that compiles for the other machines. The nodes find each other and form a mesh. This command starts, configures and inspects the node; `hgbuild`(1) runs a build on the mesh.',
+      'Each machine runs a node, a background process that compiles for the other machines. The first node shows a code, with which the others join its mesh. This command starts, configures and inspects the node; `hgbuild`(1) runs a build on the mesh.',
       "`hybridgrid` and `hg` are two names of the same command. Where `hg` is Mercurial's, type `hybridgrid`. Every command has `--help`.",
     ),
     COMMANDS: COMMANDS.flatMap(commandItem),

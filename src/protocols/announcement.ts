@@ -95,7 +95,7 @@ export const ANNOUNCEMENT = map({
   tools: optional(TOOL_OFFERS),
   /** Its compilers that fail its health check. */
   withdrawn: optional(toolchains(WITHDRAWN_TOOLCHAIN, WITHDRAWN_TOOLCHAINS_MAX)),
-  /** The compilers that its builds use, for workers to fetch. Empty without a mesh key. */
+  /** The compilers that its builds use, for workers to fetch. */
   shipsToolchains: array(USED_TOOLCHAIN, SHIPPED_TOOLCHAINS_MAX),
   /** Whether it fetches and runs such compilers, or would if the mesh had a key. */
   fetchesToolchains: flag,

@@ -1,7 +1,7 @@
 import { fields, type Shaped, word } from '../base/data/shape.ts'
 import { isPort } from './common-fields.ts'
 
-/** Spec: docs/protocols/rotate.md. One request per session. Only nodes with a mesh key speak it. */
+/** Spec: docs/protocols/rotate.md. One request per session. */
 export const ROTATE_PROTOCOL = '/hybridgrid/rotate/1.0.0'
 
 /** A request takes about 50 bytes. */

@@ -10,7 +10,7 @@ import {
   type ToolchainInventory,
 } from '../toolchain/shipping/inventory.ts'
 
-/** Spec: docs/protocols/toolchain.md. One request per session. Only nodes with a mesh key speak it. */
+/** Spec: docs/protocols/toolchain.md. One request per session. */
 export const TOOLCHAIN_PROTOCOL = '/hybridgrid/toolchain/1.0.0'
 
 /** A request or an inventory, as JSON. Real inventories have 5 KiB. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { type JobStatus, placeOf } from '../../src/status/job-listing.ts'
@@ -10,17 +10,20 @@ import { assertRecordsSurvive, MAKEFILE_OF_OBJECTS, OBJECTS } from '../lab/harml
 import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { peersOf } from '../lab/mesh.ts'
+import { makeStranger } from '../lab/mesh-member.ts'
+import { CODE, typeCommand } from '../lab/typed-command.ts'
 import { flushNodes } from '../lab/nodes.ts'
 import { IDLE_CORES, MACH_O_ARM64, macMissing, simulatedMac } from '../lab/simulated-mac.ts'
 import { pcMissing, simulatedPc } from '../lab/simulated-pc.ts'
 import { simulatedPi } from '../lab/simulated-pi.ts'
 import { programsMissing } from '../lab/support.ts'
 
-// Runs the commands of docs/mixed-desk.md from its fifth step on, and of its checklist, with small projects in place of the real ones.
+// Runs the commands of docs/mixed-desk.md from its fourth step on, and of its checklist, with small projects in place of the real ones.
 
 const PATIENCE_MS = 20_000
 const POLL_MS = 500
 const MACHINES = ['mac', 'pc', 'pi']
+const FORMING = '4. Form the mesh'
 const SOURCES = 6
 /** Replaces the counts of the page's loops. */
 const REPEATS = 4
@@ -68,13 +71,13 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
   let lab: Lab
   const host = (machine: string): Host => lab.host(MACHINES.indexOf(machine) + 1)
   const onMac = (path: string) => join(host('mac').folder, path)
+  const envOf = (machine: string) => ({
+    HG_NAME: machine,
+    HG_FIXED_LOAD: '0',
+    ...(machine === 'mac' ? IDLE_CORES : { HG_SLOTS: '8' }),
+  })
   const run = async (machine: string, line: string, variables = {}) => {
-    const env = {
-      HG_NAME: machine,
-      HG_FIXED_LOAD: '0',
-      ...(machine === 'mac' ? IDLE_CORES : { HG_SLOTS: '8' }),
-      ...variables,
-    }
+    const env = { ...envOf(machine), ...variables }
     const result = await host(machine).run(['bash', '-c', `exec 2>&1\n${line}`], { env, stderr: 'pipe' })
     assert.equal(result.exitCode, 0, describeResult(result))
     return result.stdout
@@ -90,9 +93,16 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
 
   before(async () => {
     lab = createLab({ hosts: 3, systems: [simulatedMac, simulatedPc, simulatedPi] })
-    await run('mac', 'hg mesh key new')
-    for (const peer of ['pc', 'pi']) copyFileSync(join(host('mac').home, 'mesh.key'), join(host(peer).home, 'mesh.key'))
-    await Promise.all(MACHINES.map((machine) => run(machine, 'hg node start --detach')))
+    for (const { home } of lab.hosts) makeStranger(home)
+    await Promise.all(['pc', 'pi'].map((machine) => run(machine, 'hg node start --detach'))) // As their services do.
+    let code = ''
+    for (const { machine, command, shown } of steps.get(FORMING) ?? assert.fail(FORMING)) {
+      const terminal = typeCommand(host(machine), command.replace(/^sudo /, ''), envOf(machine))
+      if (code !== '') await terminal.shows(/code shown on/).then(() => terminal.type(code))
+      assert.equal((await terminal.ended).exitCode, 0, terminal.screen())
+      for (const line of shown) assert.match(terminal.screen(), patternOf(line))
+      code ||= CODE.exec(terminal.screen())?.[0] ?? ''
+    }
     for (const name of ['curl', 'redis', 'cpython']) writeProject(onMac(name), name)
     await compilersSeen()
   })
@@ -148,6 +158,7 @@ suite('the checklist for a Mac, a PC and a Pi', { skip }, () => {
   for (const title of Object.keys(PLACES)) assert.ok(steps.has(title), `the page lacks the step "${title}"`)
 
   for (const [title, entries] of steps) {
+    if (title === FORMING) continue // The set-up has done it.
     test(title, async () => {
       const since = Date.now()
       if (title === 'Plug the Pi in again') host('pi').heal()

@@ -7,6 +7,8 @@ import { describeResult } from '../lab/command.ts'
 import type { Host } from '../lab/host.ts'
 import { bringKnownCompilers, keepKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
+import { makeStranger } from '../lab/mesh-member.ts'
+import { typeCommand } from '../lab/typed-command.ts'
 import { nodesReady } from '../lab/nodes.ts'
 import { labMissing } from '../lab/support.ts'
 import { missingPrograms } from '../setup/install-packages.ts'
@@ -46,7 +48,7 @@ suite('the manual', { skip: labMissing() }, () => {
     lab = createLab({ hosts: 2 })
     for (const host of lab.hosts) {
       bringKnownCompilers(host.home)
-      host.useRouter()
+      makeStranger(host.home)
     }
   })
   after(() => lab.destroy())
@@ -57,6 +59,13 @@ suite('the manual', { skip: labMissing() }, () => {
     const result = await hostOf(machine).run(['sh', '-ec', `exec 2>&1\n${script}`], options)
     assert.equal(result.exitCode, 0, describeResult(result))
     return result.stdout
+  }
+  /** Enters the code if there is one already. */
+  const startAtTerminal = async (machine: keyof typeof SETTINGS, command: string, code: string) => {
+    const terminal = typeCommand(hostOf(machine), command, SETTINGS[machine])
+    if (code !== '') await terminal.shows(/code shown on/).then(() => terminal.type(code))
+    assert.equal((await terminal.ended).exitCode, 0, terminal.screen())
+    return terminal.screen()
   }
   const meshIsReady = async () => {
     await nodesReady(...lab.hosts.map(({ home }) => home))
@@ -79,12 +88,14 @@ suite('the manual', { skip: labMissing() }, () => {
         continue
       }
       const strict = command.startsWith('hgbuild ') ? { HG_FALLBACK: 'off' } : {}
-      const printed = await run(machine, command.replace(INVITATION, code).replace('~', '.'), folders[machine], strict)
+      const printed = command.startsWith('hg node start')
+        ? await startAtTerminal(machine, command, code)
+        : await run(machine, command.replace('~', '.'), folders[machine], strict)
       // Whether this line appears depends only on how long the node takes to start.
       const lasting = printed.replace(/^waiting for the node \(process \d+\) to become ready.*\n/m, '')
       assert.match(shapeOf(lasting), patternOf(shown), `${command} printed:\n${printed}`)
       code = printed.match(INVITATION)?.[0] ?? code
-      if (command.startsWith('hg mesh join')) await meshIsReady()
+      if (printed.includes('has joined')) await meshIsReady()
     }
   })
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, beforeEach, suite, test } from 'node:test'
 import type { Finding } from '../../src/cli/doctor/diagnosis.ts'
@@ -10,6 +10,7 @@ import type { Host } from '../lab/host.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { meshComplete } from '../lab/mesh.ts'
+import { makeMember } from '../lab/mesh-member.ts'
 import { askNode, nodeListens } from '../lab/nodes.ts'
 import { SLOW } from '../lab/slow-tests.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
@@ -32,7 +33,7 @@ suite('a LAN with a fault', { skip: SLOW || labMissing() }, () => {
     for (const host of lab.hosts) {
       host.powerOff()
       rmSync(host.home, { recursive: true })
-      mkdirSync(host.home)
+      makeMember(host.home)
     }
   })
 
@@ -118,15 +119,13 @@ suite('a LAN with a fault', { skip: SLOW || labMissing() }, () => {
   test('another mesh key', async () => {
     await onHost(one, 'hg mesh key new')
     for (const host of lab.hosts) startNode(host)
-    assert.match((await trouble(one, 'other-key')).problem, /^h2 at .* does not have the mesh key of this node$/)
+    assert.match((await trouble(one, 'other-key')).problem, /^h2 at .* has not joined this mesh$/)
     const { problem, hint } = await trouble(other, 'other-key')
-    assert.match(problem, /^h1 at .* has a mesh key, and this node has none$/)
-    assert.match(hint, /mesh\.key/)
+    assert.match(problem, /^h1 at .* has not joined this mesh$/)
+    assert.match(hint, /`hg mesh invite` here and `hg mesh join CODE` there/)
     assert.deepEqual(await diagnoses(other, 'peers'), [{ check: 'peers', verdict: 'warn', found: problem, todo: hint }])
 
-    cpSync(join(one.home, 'mesh.key'), join(other.home, 'mesh.key'))
-    await onHost(other, 'hg node stop')
-    startNode(other)
+    await onHost(other, `hg mesh join --replace ${(await one.run(['hg', 'mesh', 'invite'])).stdout}`)
     await meshComplete(lab.hosts, NOTICED_MS)
   })
 
@@ -134,8 +133,8 @@ suite('a LAN with a fault', { skip: SLOW || labMissing() }, () => {
     startNode(one)
     startNode(other, laterVersion(join(lab.shared, 'later')))
     const { problem, hint } = await trouble(one, 'other-version')
-    assert.match(problem, /^h2 at .* runs version 99\.0\.0, which this node \(\d.*\) cannot work with$/)
-    assert.match(hint, /same version/)
+    assert.match(problem, /^h2 runs 99\.0\.0, and this machine \d/)
+    assert.equal(hint, 'upgrade this machine')
 
     await onHost(other, 'hg node stop')
     startNode(other)
@@ -152,20 +151,6 @@ suite('a LAN with a fault', { skip: SLOW || labMissing() }, () => {
     await meshComplete(lab.hosts, NOTICED_MS)
     const logs = await Promise.all(lab.hosts.map((host) => host.run(['hg', 'node', 'logs'])))
     assert.match(logs.map(({ stdout }) => stdout).join(), /has the same identity as this node/)
-  })
-
-  test('with a public address, a node takes only multicast for mDNS', async () => {
-    for (const [index, host] of lab.hosts.entries())
-      await onHost(host, `ip address add 203.0.113.${index + 1}/24 dev eth0`)
-    startNode(one)
-    const names = await eventually('the multicast is heard', NOTICED_MS, async () => {
-      await other.run(['node', '-e', TWO_ANSWERS], { cwd: join(import.meta.dirname, '../..') })
-      const heard = await unreachedBy(one)
-      return heard.length > 0 && heard.map(({ name }) => name)
-    })
-    assert.deepEqual(names, ['multicast'])
-    for (const [index, host] of lab.hosts.entries())
-      await onHost(host, `ip address delete 203.0.113.${index + 1}/24 dev eth0`)
   })
 
   const ADDRESSES: readonly (readonly [what: string, set: (number: number) => string])[] = [
@@ -205,17 +190,6 @@ ip address add 172.20.0.1/20 dev virtual0
 ip link set virtual0 up
 ip link set virtual1 up
 ip route add 224.0.0.0/4 dev virtual0`
-
-/** Nodes of two other meshes: one answers the first host directly, the other answers the group. */
-const TWO_ANSWERS = `
-const mdns = require('multicast-dns')()
-const answer = (digit, name) => {
-  const service = '_hg-' + digit.repeat(12) + '._udp.local'
-  const data = ['peer=12D3KooWJQPRbQLoa5eQHVKPF3ErPRoSbvJv7Pytzz693p6F6iMG', 'name=' + name]
-  return [{ name: service, type: 'PTR', data: 'a.' + service }, { name: 'a.' + service, type: 'TXT', data }]
-}
-mdns.respond(answer('1', 'unicast'), { address: '203.0.113.1', port: 5353 }, () =>
-  mdns.respond(answer('2', 'multicast'), () => mdns.destroy()))`
 
 const WSL_KERNEL = `
 require('node:os').release = () => '6.6.87.2-microsoft-standard-WSL2'

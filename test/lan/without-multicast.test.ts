@@ -68,26 +68,6 @@ suite('a network without multicast', { skip: labMissing() || programsMissing('g+
     assert.deepEqual(stderr.match(/\d+ on \w+/g)?.sort(), [`1 on ${other.name}`, '1 on h4'], stderr)
     assert.doesNotMatch((await client.run(['hg', 'peers'])).stdout, /no node answers/)
   })
-
-  test('on an untrusted network, the word of a named member admits nobody', async (t) => {
-    const { host } = labOf(t, 3)
-    const [laptop, member, stranger] = [host(1), host(2), host(3)]
-    startNode(member, '--slots', '0')
-    startNode(laptop, '--slots', '0', '--log-level', 'debug', ...peerFlags(member))
-    await meshComplete([laptop, member], NOTICED_MS)
-    const forgotten = await laptop.run(['hg', 'network', 'forget'])
-    assert.equal(forgotten.exitCode, 0, describeResult(forgotten))
-
-    startNode(stranger, '--slots', '0', ...peerFlags(member))
-    await eventually('the laptop is told of the stranger', NOTICED_MS, async () => {
-      const lines = (await laptop.run(['hg', 'node', 'logs'])).stdout.split('\n')
-      return lines.some((line) => line.includes(`/ip4/${stranger.address}/`) && line.includes('denied'))
-    })
-    assert.deepEqual(await peersSeenBy(laptop), ['h1', 'h2'])
-    await eventually('the stranger has only the member', NOTICED_MS, async () => {
-      return (await peersSeenBy(stranger)).join() === 'h2,h3'
-    })
-  })
 })
 
 function labOf(t: TestContext, hosts: number): Lab {

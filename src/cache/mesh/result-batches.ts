@@ -33,7 +33,7 @@ export interface ResultBatchesComponents extends EntryChecks {
   readonly isMarked: (key: ActionKey, unmarked: Set<string>) => boolean
 }
 
-/** Fetches many results at once in a mesh with a key, which costs the main thread a third of single lookups. */
+/** Fetches many results at once, which costs the main thread a third of single lookups. */
 export class ResultBatches {
   readonly #components: ResultBatchesComponents
 

@@ -48,7 +48,7 @@ export const cacheExport: Command = {
 export const cacheImport: Command = {
   words: ['cache', 'import'],
   summary: 'add the results in an exported file to this machine’s cache',
-  notes: 'With a mesh key, only results that were exported with the same key are added.',
+  notes: 'With `mesh.key` or HG_MESH_KEY, only results that were exported with the same key are added.',
   argument: 'FILE',
   flags: [JSON_FLAG],
   run: async (call, context) => {

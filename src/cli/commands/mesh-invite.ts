@@ -2,7 +2,7 @@ import { isInvitation } from '../../status/invitation.ts'
 import { isAnything } from '../agent-client.ts'
 import type { Command } from '../command.ts'
 import { EXIT, noNode } from '../exit-codes.ts'
-import { joinCommand, TRUST_NOTICE, WITHIN } from '../nodes/invitation-notices.ts'
+import { invitationNotice, TRUST_NOTICE } from '../nodes/invitation-notices.ts'
 import { joinableNode } from '../nodes/joinable-node.ts'
 
 export const meshInvite: Command = {
@@ -30,7 +30,7 @@ export const meshInvite: Command = {
     const invitation = await node.ask('invite', isInvitation)
     if (invitation === undefined) throw noNode()
     terminal.out(`${invitation.code}\n`)
-    terminal.err(`to add machines ${WITHIN}, run \`${joinCommand(invitation.code, status)}\` there\n`)
+    terminal.err(invitationNotice(invitation.code, status, 'hg mesh join'))
     return EXIT.ok
   },
 }

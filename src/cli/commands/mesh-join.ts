@@ -1,4 +1,5 @@
-import type { Command } from '../command.ts'
+import { isatty } from 'node:tty'
+import type { Command, Context } from '../command.ts'
 import { EXIT } from '../exit-codes.ts'
 import { joinWithCode, parseInviterAddress, typedCode } from '../nodes/join-with-code.ts'
 import { joinableNode } from '../nodes/joinable-node.ts'
@@ -6,8 +7,8 @@ import { joinableNode } from '../nodes/joinable-node.ts'
 export const meshJoin: Command = {
   words: ['mesh', 'join'],
   summary: 'join a mesh with the code that one of its machines shows',
-  notes: 'Fetches the mesh key from the inviting machine, stores it, and restarts or starts this machine’s node.',
-  argument: 'CODE',
+  notes: 'Fetches the mesh key from the inviting machine, stores it, and restarts or starts this machine’s node. Without CODE, it asks for the code, which keeps that from other users of this machine.',
+  argument: '[CODE]',
   joinsWords: true,
   flags: [
     {
@@ -19,9 +20,14 @@ export const meshJoin: Command = {
     { name: 'replace', shape: 'switch', usage: '--replace', help: 'leave the mesh that this machine is in' },
   ],
   run: async ({ argument, flags }, context) => {
-    const code = typedCode(argument)
+    const code = typedCode(argument ?? (await askForCode(context)))
     const named = typeof flags.peer === 'string' ? parseInviterAddress(flags.peer) : undefined
     await joinWithCode(context, await joinableNode(context), { code, named, replaces: flags.replace === true })
     return EXIT.ok
   },
+}
+
+function askForCode({ terminal, interrupted }: Context): Promise<string | undefined> | undefined {
+  if (isatty(0)) terminal.err('code shown on the other machine: ')
+  return terminal.readLine?.(interrupted)
 }

@@ -5,7 +5,7 @@ import { isAnything } from '../agent-client.ts'
 import type { Context } from '../command.ts'
 import { printError } from '../exit-codes.ts'
 import { meshNews } from '../mesh-news.ts'
-import { aloneNotice, joinCommand, TRUST_NOTICE, WITHIN } from './invitation-notices.ts'
+import { aloneNotice, invitationNotice, TRUST_NOTICE } from './invitation-notices.ts'
 import { joinWithCode, typedCode } from './join-with-code.ts'
 import { runningNode } from './joinable-node.ts'
 import { isAtTerminal } from './processes.ts'
@@ -39,7 +39,7 @@ export async function findMembers(
     await askForCode(context, node.peers[0], 'to join its mesh, run `hg mesh invite` there')
   } else {
     const { inviter, code } = (await ask('first-contact', isFirstContact)) ?? {}
-    if (code !== undefined) terminal.err(invitation(code, status))
+    if (code !== undefined) terminal.err(`  it is alone in its mesh\n  ${invitationNotice(code, status, 'hg node start')}`)
     else if (inviter !== undefined) {
       const name = inviter.name ?? inviter.address
       await askForCode(context, name, `${name} (${inviter.address}) is inviting machines`)
@@ -49,13 +49,6 @@ export async function findMembers(
 
 const HAS_MESH =
   'warning: --trust-network has no effect, because this machine already has a mesh\n  hint: to add machines to it, run `hg mesh invite --trust-network`\n'
-
-function invitation(code: string, status: NodeStatus): string {
-  const how = status.mdns
-    ? `run \`hg node start\` there and enter ${code}`
-    : `run \`${joinCommand(code, status)}\` there`
-  return `  it is alone in its mesh\n  to add machines ${WITHIN}, ${how}\n`
-}
 
 /** Asks until the node has joined, or the user gives up. */
 async function askForCode(context: Context, inviter: string, introduction: string): Promise<void> {

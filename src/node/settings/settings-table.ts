@@ -142,8 +142,8 @@ export const SETTINGS = {
     key: 'mesh-key',
     kind: file,
     fallback: () => undefined,
-    help: 'The file that holds the [mesh key](usage.md#who-may-compile-here). A node with a key works only with nodes that have the same key.',
-    defaultText: '`mesh.key` in the state directory, if it exists',
+    help: 'The file that holds the [mesh key](usage.md#supplying-a-key). A node works only with nodes that have the same key.',
+    defaultText: '`mesh.key` in the state directory if it exists, or else an automatic key',
   }),
   cacheSize: setting({
     flag: 'cache-size',

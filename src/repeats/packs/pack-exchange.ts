@@ -21,8 +21,7 @@ export interface PackExchangeComponents {
   readonly rules: Pick<ResultRules, 'allows'>
   /** Whether a result's project is marked local-only by now, or that is unknown. `unmarked` saves repeated searches. */
   readonly isMarked: (key: ActionKey, unmarked: Set<string>) => boolean
-  /** Undefined in an open mesh. */
-  readonly meshPacks: Pick<MeshPacks, 'fetch' | 'share'> | undefined
+  readonly meshPacks: Pick<MeshPacks, 'fetch' | 'share'>
 }
 
 /** For each pack, the keys of the parts that have been added since it was last sent. */
@@ -52,7 +51,7 @@ export class PackExchange {
     // Where each source has options of its own, there are no packs.
     if (typeof sharing === 'string' || !this.#throttle.asks()) return false
     const fetching = Promise.all([
-      (sharing.replicas && meshPacks?.fetch(name, records.peekResult(key)?.producer, this.#stopping.signal)) || [],
+      (sharing.replicas && meshPacks.fetch(name, records.peekResult(key)?.producer, this.#stopping.signal)) || [],
       sharing.storage?.fetchPack(name),
     ])
     const found = (await fetching).flatMap((each) => each ?? [])
@@ -73,9 +72,9 @@ export class PackExchange {
 
   /** Call this when a build has added a part. */
   notePart({ replicas, storage }: Sharing, name: Sha256Hex, key: ActionKey): void {
-    const { clock, meshPacks } = this.#components
+    const { clock } = this.#components
     const destinations = [
-      ...(replicas && meshPacks !== undefined ? [this.#forReplicas] : []),
+      ...(replicas ? [this.#forReplicas] : []),
       ...(storage?.isWritable ? [getOrInsert(this.#forStorages, storage, (): Unsent => new Map())] : []),
     ]
     for (const unsent of destinations) getOrInsert(unsent, name, () => new Set()).add(key)
@@ -101,7 +100,7 @@ export class PackExchange {
     // After one edit, the replicas keep the earlier pack, and a colleague's call for that source goes through the node.
     const changed = [...this.#forReplicas].filter(([, keys]) => keys.size >= SHIPPED_PARTS_MIN)
     this.#forReplicas.clear()
-    for (const [name] of changed) await meshPacks?.share(name, this.#stopping.signal)
+    for (const [name] of changed) await meshPacks.share(name, this.#stopping.signal)
   }
 
   async stop(): Promise<void> {

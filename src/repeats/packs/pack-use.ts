@@ -20,8 +20,7 @@ export type PackUseComponents = AdmissionComponents & {
   readonly packs: Pick<Packs, 'find' | 'save'>
   readonly records: Pick<CallRecords, 'hasResult'>
   readonly cache: Pick<CompileCache, 'prefetch'>
-  /** Undefined in an open mesh. */
-  readonly batches: Pick<ResultBatches, 'fetch'> | undefined
+  readonly batches: Pick<ResultBatches, 'fetch'>
   readonly stopping: AbortSignal
   readonly track: (work: Promise<void>) => Promise<void>
   readonly onFetched: (key: ActionKey, from: PeerId) => void
@@ -138,7 +137,7 @@ export class PackUse {
       }
     }
     const fetch = async () => {
-      const sources = this.#sharing.replicas ? await batches?.fetch(keys, stopping) : undefined
+      const sources = this.#sharing.replicas ? await batches.fetch(keys, stopping) : undefined
       for (const [key, from] of sources ?? []) onFetched(key, from)
       end(parts.filter(({ details }) => sources?.has(details.key)))
       const rest = parts.filter(({ details }) => !sources?.has(details.key))

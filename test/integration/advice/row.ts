@@ -1,3 +1,4 @@
+import { MEMBER_KEY } from '../../lab/mesh-member.ts'
 import { SLOW } from '../../lab/slow-tests.ts'
 
 /** A situation in which the program gives advice, and how a user follows it. The scripts run in a new directory. */
@@ -24,7 +25,7 @@ type Names = string | readonly string[]
 /** The shell functions of the rows. `a.c` and `a.cc` exist, and differ from those of every other row. */
 export const FUNCTIONS = `
 on() { _home=$NODES/$1; shift; HG_HOME=$_home "$@"; }
-home() { mkdir -p -m 700 $NODES/$1; [ -e $NODES/$1/toolchains.json ] || cp $COMPILERS $NODES/$1; }
+home() { mkdir -p -m 700 $NODES/$1; [ -e $NODES/$1/toolchains.json ] || cp $COMPILERS $NODES/$1; echo ${MEMBER_KEY} > $NODES/$1/auto-mesh.key; : > $NODES/$1/auto-mesh.key.shared; }
 start() { _name=$1; shift; home $_name; on $_name $UNDER hg node start --detach --name $_name "$@"; }
 port() { on $1 hg node status --json | grep -o '"port":[0-9]*' | cut -d: -f2; }
 pid() { on $1 hg node status --json | grep -o '"pid":[0-9]*' | cut -d: -f2; }

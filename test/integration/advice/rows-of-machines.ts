@@ -214,7 +214,7 @@ export const MACHINE_ROWS: readonly Row[] = [
   row('unreached/other-key-or-version', DOCTOR, DOCTOR, {
     ...OWN_MESH,
     setUp: `key pc 1; start pc; ${JOIN}`,
-    follow: 'cp $NODES/pc/mesh.key $HG_HOME; hg node restart',
+    follow: 'hg mesh join --replace $(on pc hg mesh invite) --peer $(address pc)',
     gain: IN_MESH,
   }),
   row('doctor/lost-peer', DOCTOR, DOCTOR, {

@@ -28,9 +28,8 @@ const AS_ON_HARDWARE = `unshare -m sh -c 'mount -t tmpfs none /sys/class/net; mk
 const DEAD_TUNNEL = `nft add table ip vpn; nft add chain ip vpn out "{ type nat hook output priority 0; }"
   nft add rule ip vpn out udp dport 5353 dnat to 203.0.113.1;`
 const UNHEARD_PC = 'HG_MDNS=off start pc'
-const SILENT_ROUTER = 'ip route add default via 198.51.100.1'
 
-/** Advice about mDNS and untrusted networks. Each command runs in a new network namespace. */
+/** Advice about mDNS. Each command runs in a new network namespace. */
 export const NETWORK_ROWS: readonly Row[] = [
   cured('discovery/no-network', 'multicast', inNetwork([]), inNetwork(CABLE), { skip: labMissing() }),
   cured('discovery/port-refused', 'multicast', inNetwork(CABLE, HOLDS_PORT), inNetwork(CABLE), { skip: labMissing() }),
@@ -51,12 +50,5 @@ export const NETWORK_ROWS: readonly Row[] = [
     withNodes(`${UNHEARD_PC}; start desk; ${AS_ON_HARDWARE} hg doctor`),
     withNodes(`${UNHEARD_PC}; start desk --peer $(address pc); ${MET}; hg doctor`),
     { hasOwnNodes: true, gain: /^ok +peers: 1 other node/m, skip: SLOW || labMissing() },
-  ),
-  cured(
-    'network/mesh-key',
-    'network',
-    withNodes(`start desk; ${SILENT_ROUTER}; hg node restart; hg doctor`),
-    withNodes(`${SILENT_ROUTER}; start desk; hg doctor; hg node status`),
-    { follow: 'key desk 1', gain: /closed by a key/, skip: SLOW || labMissing() },
   ),
 ]

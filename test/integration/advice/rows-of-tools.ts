@@ -86,13 +86,6 @@ export const TOOL_ROWS: readonly Row[] = [
     follow: `sed -i 's/std::fs::write[^;]*;//' m/src/lib.rs; echo 'fn main() { ${WRITE} }' > build.rs`,
     skip: SLOW || rustMissing,
   }),
-  row('summary/set-key', cargo(), `${cargo()}; hg node status`, {
-    ...RUST,
-    hasOwnNodes: true,
-    setUp: `${CRATE}; start desk`,
-    follow: 'key desk 1; hg node restart',
-    gain: /closed by a key/,
-  }),
   row('rustc/no-toolchain', NEW_CRATE, NEW_CRATE, {
     ...TEXT_WORKER,
     setUp: `${CRATE}; ${TEXT_WORKER.setUp}`,

@@ -32,15 +32,15 @@ export const FOLLOWED_BY_COLLEAGUES: readonly string[] = [
   'sharing/unset-variable',
 ]
 
-/** This advice needs a LAN. trouble.test.ts and untrusted-network.test.ts in test/lan follow it. */
+/** This advice needs a LAN. trouble.test.ts and invite.test.ts in test/lan follow it. */
 export const FOLLOWED_IN_A_LAN: readonly string[] = [
   'firewall/allow-mdns',
   'firewall/open-port',
-  'network/trust',
+  'join/enter-code',
+  'join/invite',
   'unreached/no-connection',
   'unreached/other-key',
   'unreached/other-version',
-  'unreached/refused',
 ]
 
 /** Only a bug in hybridgrid leads to this advice, which is to report it. */
