@@ -37,7 +37,7 @@ export const hybridgridCompatible: Contender = {
   settings: [...hybridgrid.settings, '`hgbuild --compatible`, in a mesh with a key'],
   mixesCompilers: true,
   start: async (field) => {
-    const deployed = await startNodes(field, { options: ['--compatible'], withKey: true })
+    const deployed = await startNodes(field, { options: ['--compatible'] })
     await warmNodes(field, deployed)
     return deployed
   },
@@ -46,24 +46,22 @@ export const hybridgridCompatible: Contender = {
 export interface NodesInit {
   /** Further options of `hgbuild`. */
   readonly options?: readonly string[]
-  /** Gives the nodes a new mesh key. */
-  readonly withKey?: boolean
   readonly launch?: (host: Host) => Running
   /** The directory of the client's `hg` and `hgbuild`, if they are not this checkout's. */
   readonly bin?: string
 }
 
-/** Starts a node with an empty state directory on each host. */
+/** Starts a node on each host, with a state directory that holds only a new mesh key. */
 export async function startNodes(
   { client, workers }: Field,
-  { launch, withKey, bin = '', options = [] }: NodesInit = {},
+  { launch, bin = '', options = [] }: NodesInit = {},
 ): Promise<Deployed> {
   const hosts = [client, ...workers]
   const key = `${randomBytes(32).toString('hex')}\n`
   for (const { home } of hosts) {
     await rm(home, { recursive: true, force: true })
     await mkdir(home)
-    if (withKey) await writeFile(join(home, 'mesh.key'), key, { mode: 0o600 })
+    await writeFile(join(home, 'mesh.key'), key, { mode: 0o600 })
   }
   const nodes = hosts.map((host) => launch?.(host) ?? launchNode(host, ...(workers.length === 0 ? ['--no-mdns'] : [])))
   await meshWhole(hosts).catch(async (error) => {

@@ -21,13 +21,6 @@ export const ccacheAnywhere: Contender = {
   },
 }
 
-/** Only a mesh with a key gets the guesses of a build that has no build files. */
-export const hybridgridWithKey: Contender = {
-  ...hybridgrid,
-  settings: [...hybridgrid.settings, 'the mesh has a key'],
-  start: (field) => startWarm(field, { withKey: true }),
-}
-
 export const hybridgridAlone: Contender = {
   ...hybridgrid,
   start: (field) => startWarm(field, { options: ['--all-cores', '--shared-debug-info'] }),

@@ -40,7 +40,6 @@ export interface Session {
   readonly clients: readonly Hardware[]
   readonly workers: readonly Hardware[]
   readonly builds: readonly Build[]
-  readonly hasMeshKey?: boolean
   /** Uses the real compiler, and the launcher and sandbox as they are shipped. */
   readonly isReal?: boolean
   /** Measures the last release of hybridgrid. */

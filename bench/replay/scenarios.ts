@@ -64,7 +64,6 @@ export const SCENARIOS = {
   'peer-hits': besideLastRelease({ ...SMALL_CLIENT, workload: BRIEF_LLVM, builds: [COLD, PEER] }),
   'directory-hits': besideLastRelease({
     ...SMALL_CLIENT,
-    hasMeshKey: true,
     workload: { ...BRIEF_LLVM, sources: 1000, sampling: 'directories' },
     builds: [COLD, PEER],
   }),

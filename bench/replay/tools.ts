@@ -49,9 +49,9 @@ async function startHybridgrid({ clients, workers }: Network, plan: Plan): Promi
   const nodes = [...all]
   const portOf = (machine: Machine) => FIRST_PORT + 2 * nodes.lastIndexOf(machine)
   const keyFile = join(plan.root, 'mesh.key')
-  if (plan.session.hasMeshKey) writeFileSync(keyFile, 'ab'.repeat(32), { mode: 0o600 })
+  writeFileSync(keyFile, 'ab'.repeat(32), { mode: 0o600 })
   const env = ({ folder }: Machine) => ({
-    ...(plan.session.hasMeshKey && { HG_MESH_KEY: keyFile }),
+    HG_MESH_KEY: keyFile,
     HG_HOME: join(folder, 'hg'),
     HG_MDNS: 'off',
     NODE_OPTIONS: `--require "${join(import.meta.dirname, 'core-count.cjs')}"`,

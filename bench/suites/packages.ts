@@ -6,7 +6,8 @@ import { PYTHON_FRONT_ENDS } from '../../test/front-ends/python.ts'
 import { flushNodes } from '../../test/lab/nodes.ts'
 import { installPipAndUv } from '../../test/setup/front-ends.ts'
 import type { Contender, Field } from '../contenders/contender.ts'
-import { ccacheAnywhere, hybridgridAlone, hybridgridWithKey } from '../contenders/packages.ts'
+import { hybridgrid } from '../contenders/hybridgrid.ts'
+import { ccacheAnywhere, hybridgridAlone } from '../contenders/packages.ts'
 import { plain } from '../contenders/plain.ts'
 import type { Expected } from '../fault.ts'
 import { onField } from '../field.ts'
@@ -31,7 +32,7 @@ export const packagesSuite: Suite = {
   title: 'pip and R',
   question: `Installing Brotli 1.0.9 with pip and setuptools (${PACKAGES.pip.compiles} sources), and commonmark 1.9 with R (${PACKAGES.r.compiles}). The three machines have ${MACHINE_SHARE} core each; the two plain builds run there at the same time, each on its own machine. On two cores and the second time, there is one machine, and \`hgbuild\` has \`--all-cores --shared-debug-info\`.`,
   rounds: { full: 3, quick: 1 },
-  contenders: [plain, ccacheAnywhere, hybridgridWithKey],
+  contenders: [plain, ccacheAnywhere, hybridgrid],
   packages: { ...PACKAGES.pip.packages, ...PACKAGES.r.packages },
   install: installPipAndUv,
   async *run(options) {
@@ -73,7 +74,7 @@ async function* plainOnClient(field: Field): Builds {
   for (const name of NAMES) yield await timeStep(name, await startBuilder(plain, field), workOf(name, field))
 }
 
-const inMesh = (field: Field) => onNewNodes(hybridgridWithKey, field, { remote: 1 })
+const inMesh = (field: Field) => onNewNodes(hybridgrid, field, { remote: 1 })
 const onAllCores = (field: Field) => onNewNodes(hybridgridAlone, field, {})
 
 /** A node that has seen a build would look ahead from its record of it. */

@@ -56,6 +56,7 @@ suite('CMake and ninja for Windows', { skip }, () => {
     await installWindowsClang(windows.programFiles)
     windows.path.push(...windowsCmake().map((root) => win32.join('Z:', root, 'bin')), 'C:\\Program Files\\LLVM\\bin')
     for (const [name, text] of Object.entries(FILES)) write(name, text)
+    windows.makeMembers('worker', 'client')
     windows.start('hg node start --name worker --port 26220 --http-port 26221', 'worker')
     windows.start(
       'hg node start --name client --port 26222 --http-port 26223 --slots 0 --peer 127.0.0.1:26220',

@@ -9,6 +9,7 @@ import { checkGroups } from '../../src/cli/selftest/group-check.ts'
 import { isJobList, isStats, type JobStatus } from '../../src/status/job-listing.ts'
 import { describeResult, mustRun, type Running, runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { makeMember } from '../lab/mesh-member.ts'
 import { askNode, flushCalls, flushNodes, workersOf } from '../lab/nodes.ts'
 import { programsMissing } from '../lab/support.ts'
 import { debianMachinesMissing, onDebian } from '../setup/debian-machines.ts'
@@ -63,7 +64,8 @@ suite('a worker that has another build of the same clang version', { skip }, () 
     mkdirSync(join(cwd, 'nodes'))
     client = await startLoopbackNode(join(cwd, 'nodes'), 'client')
     const start = ['hg', 'node', 'start', '--name', 'other', '--peer', `127.0.0.1:${client.status.port}`]
-    const env = { ...client.env, HG_HOME: '/tmp/state' }
+    makeMember(join(cwd, 'nodes/other'))
+    const env = { ...client.env, HG_HOME: '/home/other' }
     worker = startCommand(onDebian('amd64', start, { home: join(cwd, 'nodes'), program: PROJECT }), {
       env,
       timeoutMs: 20 * PATIENCE_MS,

@@ -30,17 +30,17 @@ if (hasOwnMachine(import.meta.filename)) {
     const before = status(service)
     const invited = inviter('mesh', 'invite')
     const { port } = status(inviter)
-    assert.match(invited.stderr, new RegExp(`hg mesh join ${invited.stdout.trim()} --peer \\S+:${port}`))
+    assert.match(invited.stderr, new RegExp(`hg mesh join --peer \\S+:${port}. there and enter ${invited.stdout}`))
     const words = ['mesh', 'join', invited.stdout.trim(), '--peer', `127.0.0.1:${port}`]
     assert.match(other(...words).stderr, /is a system service\n {2}hint: run this command with sudo/)
     assert.match(root(...words.slice(0, 3)).stderr, /mDNS is off/)
     assert.match(root(...words).stderr, /node pi has joined the mesh of desk/)
 
-    const key = join(SERVICE_HOME, 'mesh.key')
-    assert.equal(readFileSync(key, 'utf8'), readFileSync('/var/lib/desk/mesh.key', 'utf8'))
+    const key = join(SERVICE_HOME, 'auto-mesh.key')
+    assert.equal(readFileSync(key, 'utf8'), readFileSync('/var/lib/desk/auto-mesh.key', 'utf8'))
     assert.deepEqual([statSync(key).uid, statSync(key).mode & 0o777], [SERVICE_USER, 0o600])
     const after = status(service)
-    assert.deepEqual([after.pid, after.port, after.meshOpen], [before.pid, before.port, false])
+    assert.deepEqual([after.pid, after.port], [before.pid, before.port])
     await eventually('the two nodes are connected', CONNECTED_MAX_MS, async () => status(service).peers === 1)
   })
 }

@@ -1,14 +1,5 @@
 import assert from 'node:assert/strict'
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -19,6 +10,7 @@ import { isNodeStatus } from '../../src/status/snapshot.ts'
 import { runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
+import { makeMember } from '../lab/mesh-member.ts'
 import { nodesReady } from '../lab/nodes.ts'
 import { machineEnvironment, startOracleMesh } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
@@ -40,7 +32,7 @@ test('a compiler that is stopped on a worker holds no build, and is ended there'
   const ask = agentOf(mesh.env.HG_HOME ?? '', systemClock)
   const { port } = (await ask('status', isNodeStatus)) ?? assert.fail('the client serves')
   const home = join(folder, 'home')
-  mkdirSync(home)
+  makeMember(home)
   bringKnownCompilers(home)
   const options = ['--name', 'other', '--no-mdns', '--slots', '16', '--peer', `127.0.0.1:${port}`]
   const other = startCommand([join(ROOT, 'bin/hg'), 'node', 'start', ...options], {

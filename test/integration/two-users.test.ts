@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import { describeResult, runCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { makeMember } from '../lab/mesh-member.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
 
@@ -69,7 +70,11 @@ for (const [what, named, existing] of [
 async function nodeOf(t: TestContext, become: readonly string[], name: string, options: readonly string[]) {
   const home = realpathSync(mkdtempSync(join(tmpdir(), 'hg-user-')))
   undo(t, () => rmSync(home, { recursive: true, force: true, maxRetries: 3 }))
-  if (become.length > 0) chownSync(home, 1717173, 1717173)
+  makeMember(join(home, 'state'))
+  if (become.length > 0) {
+    for (const name of ['.', ...readdirSync(home, { recursive: true, encoding: 'utf8' })])
+      chownSync(join(home, name), 1717173, 1717173)
+  }
   const ports = { HG_MDNS: 'off', HG_PORT: '0', HG_HTTP_PORT: '0' }
   const env = { ...machineEnvironment(), HOME: home, HG_HOME: join(home, 'state'), ...ports }
   const run = async (program: 'hg' | 'hgbuild', ...words: readonly string[]) => {

@@ -7,7 +7,7 @@ import { type TestContext, test } from 'node:test'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
 
-// A mesh key that is configured but cannot be read must never result in an open mesh.
+// A mesh key that is configured but cannot be read must never put a build into another mesh.
 
 const BIN = join(import.meta.dirname, '../../bin')
 const USER = 61_237
@@ -29,36 +29,33 @@ test('a key that a variable names is not replaced by a new one when it is missin
 })
 
 test('a build stays local if its key is configured after the node has started without one', (t) => {
-  const { home, run } = machine(t, (home) => ({ HG_HOME: home }))
+  const { home, run, spawn } = machine(t, (home) => ({ HG_HOME: home }))
   const build = (...variables: string[]) =>
-    run('hgbuild', 'env', ...variables, join(BIN, 'hgbuild'), 'sh', '-c', 'echo $HG_REMOTE')
-  const assertLocal = ({ stdout, stderr }: ReturnType<typeof run>) => {
+    spawn('env', ...variables, join(BIN, 'hgbuild'), 'sh', '-c', 'echo $HG_REMOTE')
+  const assertLocal = ({ stdout, stderr }: ReturnType<typeof run>, why: RegExp) => {
     assert.equal(stdout, 'off\n')
-    assert.match(stderr, /the node was started without your mesh key/)
+    assert.match(stderr, why)
   }
   assert.equal(run('hg', 'node', 'start', '--detach').status, 0)
   assert.equal(build().stdout, '\n')
-  assertLocal(build(`HG_MESH_KEY=${home}/vault/mesh.key`))
+  assertLocal(build(`HG_MESH_KEY=${home}/vault/mesh.key`), /the mesh key .*vault.* cannot be read/)
   writeFileSync(join(home, 'config.toml'), 'mesh-key = "/vault/mesh.key"\n')
-  assertLocal(build())
+  assertLocal(build(), /not the one that config\.toml names/)
   rmSync(join(home, 'config.toml'))
   assert.equal(build().stdout, '\n')
   symlinkSync(join(home, 'vault/mesh.key'), join(home, 'mesh.key'))
-  assertLocal(build())
+  assertLocal(build(), /the node was started without your mesh key/)
 })
 
-test('after its key is lost, only the user can start a node, which is then open', (t) => {
+test('after its key is lost, a build gets a node that stays off the network', (t) => {
   const { home, run } = machine(t, (home) => ({ HG_HOME: home }))
-  const startAndStop = () => {
-    assert.equal(run('hg', 'node', 'start', '--detach').status, 0)
-    assert.equal(run('hg', 'node', 'stop').status, 0)
-  }
   assert.equal(run('hg', 'mesh', 'key', 'new').status, 0)
-  startAndStop()
+  assert.equal(run('hg', 'node', 'start', '--detach').status, 0)
   rmSync(join(home, 'mesh.key'))
-  assert.match(run('hgbuild', 'true').stderr, /no node could be started: .*last ran with a mesh key/)
-  startAndStop()
-  assert.doesNotMatch(run('hgbuild', 'true').stderr, /no node could be started/)
+  assert.match(run('hg', 'node', 'restart').stderr, /its mesh key is gone/)
+  assert.equal(run('hg', 'node', 'stop').status, 0)
+  assert.equal(run('hgbuild', 'true').status, 0)
+  assert.equal(JSON.parse(run('hg', 'node', 'status', '--json').stdout).port, 0)
 })
 
 test('a state directory that its own user cannot reach is not taken for one without a key', {
@@ -76,12 +73,13 @@ function machine(t: TestContext, variables: (home: string) => Readonly<Record<st
   const home = realpathSync(mkdtempSync(join(tmpdir(), 'hg-key-')))
   const own = { HOME: home, HG_MDNS: 'off', HG_PORT: '0', HG_HTTP_PORT: '0', ...variables(home) }
   const options = { cwd: home, env: { ...machineEnvironment(), ...own }, ...(uid && { uid, gid: uid }) }
-  const run = (program: string, ...words: readonly string[]) =>
-    spawnSync(join(BIN, program), words, { ...options, encoding: 'utf8' })
+  const spawn = (program: string, ...words: readonly string[]) =>
+    spawnSync(program, words, { ...options, encoding: 'utf8' })
+  const run = (program: string, ...words: readonly string[]) => spawn(join(BIN, program), ...words)
   undo(t, () => {
     run('hg', 'node', 'stop')
     for (const path of [home, ...(uid ? [`/tmp/hybridgrid-${uid}`] : [])])
       rmSync(path, { recursive: true, force: true })
   })
-  return { home, run }
+  return { home, run, spawn }
 }

@@ -17,6 +17,7 @@ import { findInPath } from '../../src/toolchain/toolchain-driver.ts'
 import { runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
+import { makeMember } from '../lab/mesh-member.ts'
 import { nodeListens, nodesReady } from '../lab/nodes.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
@@ -45,7 +46,7 @@ test('compiles leave this machine again after the compiler was upgraded under th
   }
   const start = async (name: string, ...options: readonly string[]) => {
     const home = join(folder, name)
-    mkdirSync(home)
+    makeMember(home)
     bringKnownCompilers(home)
     const words = ['node', 'start', '--name', name, '--idle-exit-ms', '60000', ...options]
     const node = startCommand([join(BIN, 'hg'), ...words], { env: { ...env, HG_HOME: home } })

@@ -4,6 +4,7 @@ import { type DebianMachine, debianRoot, onDebian } from '../setup/debian-machin
 import { type CommandOptions, type CommandResult, mustRun, type Running } from './command.ts'
 import { eventually } from './eventually.ts'
 import type { Host } from './host.ts'
+import { makeMember } from './mesh-member.ts'
 
 export interface DebianHostInit {
   readonly machine: DebianMachine
@@ -47,6 +48,7 @@ export class DebianHost {
     const enter = ['nsenter', '--target', keeper, '--user', '--preserve-credentials', '--mount']
     for (const folder of emptied)
       await mustRun([...enter, 'mount', '-t', 'tmpfs', 'empty', join(debianRoot(machine), folder)])
+    makeMember(join(host.folder, 'state'))
     return new DebianHost(host, timeoutMs, keeper)
   }
 

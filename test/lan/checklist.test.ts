@@ -11,12 +11,12 @@ import type { Host } from '../lab/host.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { peersOf } from '../lab/mesh.ts'
 import { makeStranger } from '../lab/mesh-member.ts'
-import { CODE, typeCommand } from '../lab/typed-command.ts'
 import { flushNodes } from '../lab/nodes.ts'
 import { IDLE_CORES, MACH_O_ARM64, macMissing, simulatedMac } from '../lab/simulated-mac.ts'
 import { pcMissing, simulatedPc } from '../lab/simulated-pc.ts'
 import { simulatedPi } from '../lab/simulated-pi.ts'
 import { programsMissing } from '../lab/support.ts'
+import { CODE, typeCommand } from '../lab/typed-command.ts'
 
 // Runs the commands of docs/mixed-desk.md from its fourth step on, and of its checklist, with small projects in place of the real ones.
 

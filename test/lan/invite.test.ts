@@ -23,7 +23,9 @@ test('three new machines form a mesh with the code that the first one shows', { 
   const [code] = await first.shows(CODE)
 
   const second = typeCommand(lab.host(2), 'exec hg node start')
-  await second.shows(/h1 \(10\.77\.0\.1:9000\) is inviting machines; members can read each other’s sources\ncode shown on h1/)
+  await second.shows(
+    /h1 \(10\.77\.0\.1:9000\) is inviting machines; members can read each other’s sources\ncode shown on h1/,
+  )
   const ownKey = await keysOf([lab.host(2)])
   second.type(code.slice(1))
   await second.shows(/the code has a typo[\s\S]*code shown on/)
@@ -47,14 +49,20 @@ test('three new machines form a mesh with the code that the first one shows', { 
   const members = lab.hosts.slice(0, 3)
   await meshComplete(members, NOTICED_MS)
   assert.equal((await keysOf(members)).length, 1)
-  assert.deepEqual(first.screen().match(/\S+ \S+ has joined/g), ['h2 (10.77.0.2) has joined', 'h3 (10.77.0.3) has joined'])
+  assert.deepEqual(first.screen().match(/\S+ \S+ has joined/g), [
+    'h2 (10.77.0.2) has joined',
+    'h3 (10.77.0.3) has joined',
+  ])
   const outsiders = (workers: readonly WorkerStatus[]) =>
     workers.flatMap(({ name, joined, slots, hint }) => (joined ? [] : `${name} ${slots} ${hint}`))
   const listed = ['h4 0 to add it, run `hg mesh invite` here and `hg mesh join CODE` there']
   assert.deepEqual(outsiders(await workersSeenBy(lab.host(1))), listed)
   assert.deepEqual(outsiders(await listedOn(lab.host(1))), listed)
   assert.match(await succeeds(lab.host(1), 'hg peers'), /^h4 .* not joined/m)
-  assert.deepEqual((await listedOn(lab.host(4))).map(({ name }) => name), ['h4', 'h1', 'h2', 'h3'])
+  assert.deepEqual(
+    (await listedOn(lab.host(4))).map(({ name }) => name),
+    ['h4', 'h1', 'h2', 'h3'],
+  )
 
   const again = typeCommand(lab.host(3), 'hg node stop; exec hg node start --detach')
   assert.equal((await again.ended).exitCode, 0, again.screen())
@@ -77,7 +85,9 @@ test('two meshes that invite at once stay apart, and a member leaves one only wi
   const [one, other, joiner] = [lab.host(1), lab.host(2), lab.host(3)]
   assert.match(await fails(joiner, `hg mesh join ${WRONG_CODE}`), /no machine .* has an invitation/)
   await succeeds(other, 'hg mesh key new')
-  const [automatic, supplied] = await Promise.all([one, other].map((host) => succeeds(host, 'hg mesh invite 2>/dev/null')))
+  const [automatic, supplied] = await Promise.all(
+    [one, other].map((host) => succeeds(host, 'hg mesh invite 2>/dev/null')),
+  )
   assert.match(await fails(joiner, `hg mesh join ${WRONG_CODE}`), /refused the code: it is wrong/)
   assert.match(await fails(joiner, 'hg node status'), /no node is running/)
 
@@ -91,7 +101,10 @@ test('two meshes that invite at once stay apart, and a member leaves one only wi
 
   await succeeds(joiner, `hg mesh join ${supplied} --replace`)
   await meshComplete([other, joiner], NOTICED_MS)
-  assert.deepEqual(['mesh.key', 'auto-mesh.key'].map((name) => existsSync(join(joiner.home, name))), [true, false])
+  assert.deepEqual(
+    ['mesh.key', 'auto-mesh.key'].map((name) => existsSync(join(joiner.home, name))),
+    [true, false],
+  )
 })
 
 test('a join that is interrupted changes nothing, and the same code works afterwards', { skip }, async (t) => {
@@ -127,7 +140,10 @@ test('a lone node that a build starts stays off the network, and names a nearby 
     const open = (await succeeds(builder, 'ss -Hltun')).split('\n').filter((line) => !line.includes('127.0.0.1:'))
     return open.length === 0 || new NotYet(open)
   })
-  assert.deepEqual((await listedOn(nearby)).map(({ name }) => name), ['h2'])
+  assert.deepEqual(
+    (await listedOn(nearby)).map(({ name }) => name),
+    ['h2'],
+  )
 
   const before = await nodeListens(builder.home)
   await succeeds(builder, `hg mesh join ${await succeeds(nearby, 'hg mesh invite 2>/dev/null')}`)

@@ -8,9 +8,9 @@ import type { Host } from '../lab/host.ts'
 import { bringKnownCompilers, keepKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { makeStranger } from '../lab/mesh-member.ts'
-import { typeCommand } from '../lab/typed-command.ts'
 import { nodesReady } from '../lab/nodes.ts'
 import { labMissing } from '../lab/support.ts'
+import { typeCommand } from '../lab/typed-command.ts'
 import { missingPrograms } from '../setup/install-packages.ts'
 
 // Runs the commands of docs/tutorial.md and docs/recipes.md. The installation has its own test, installed.test.ts.

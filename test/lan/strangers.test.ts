@@ -37,7 +37,9 @@ const PROJECT = {
   'lib.rs': 'pub static PLAN: &str = "SECRET_crate_";\n',
 }
 
-test('with default settings, a stranger and a node of the last release learn nothing and supply nothing', { skip }, async (t) => {
+test('with default settings, a stranger and a node of the last release learn nothing and supply nothing', {
+  skip,
+}, async (t) => {
   const released = await buildReleased()
   t.after(() => rmSync(released, { recursive: true, force: true }))
   const lab = newMachines(t, 4)
@@ -81,7 +83,10 @@ test('with default settings, a stranger and a node of the last release learn not
   assert.deepEqual(plantedIn(traffic), [])
   for (const host of strangers) {
     const paths = ['workers', 'builds', 'jobs', 'status'].map((path) => `localhost:8080/${path}`).join(' ')
-    const seen = await succeeds(host, `curl -s ${paths}; curl -s ${user.address}:8080/builds || true; ${binOf(host)} hg peers`)
+    const seen = await succeeds(
+      host,
+      `curl -s ${paths}; curl -s ${user.address}:8080/builds || true; ${binOf(host)} hg peers`,
+    )
     assert.deepEqual([Buffer.from(seen), ...filesBelow(host.folder)].flatMap(plantedIn), [], host.name)
   }
   assert.doesNotMatch(JSON.stringify(await askNode(user.home, 'jobs', isJobList)), /"h[34]"/)

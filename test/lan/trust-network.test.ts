@@ -20,7 +20,9 @@ const { now } = Date
 Date.now = () => now() + Number(readFileSync(__dirname + '/skipped', 'utf8'))
 `
 
-test('three machines that start together with --trust-network form a mesh, and a late fourth stays out', { skip }, async (t) => {
+test('three machines that start together with --trust-network form a mesh, and a late fourth stays out', {
+  skip,
+}, async (t) => {
   const lab = newMachines(t, 4)
   const [members, late] = [lab.hosts.slice(0, 3), lab.host(4)]
   writeFileSync(join(lab.shared, 'clock.cjs'), SKIPPING_CLOCK)

@@ -73,6 +73,7 @@ suite('a PC with Linux, one with Windows and a Raspberry Pi', { skip: missing, t
     desk = await DebianHost.boot(lab.host(1), { machine: 'amd64', program: PROJECT, timeoutMs: 3 * PATIENCE_MS })
     desk.startNode('desk', '--slots', '4', '--fixed-load', '0')
     pc = await WindowsMachine.make({ host: lab.host(3) })
+    pc.makeMembers('client')
     pc.start('hg node start --name pc --slots 2', 'client')
     writeFileSync(join(desk.folder, 'hello.c'), HELLO)
     writeFileSync(join(desk.folder, 'own.h'), OWN)

@@ -24,7 +24,9 @@ async function releasedDesk(t: TestContext) {
   return { desk, pi, old: (host: Host, script: string) => succeeds(host, `PATH=${released}/bin:$PATH; ${script}`) }
 }
 
-test('an open mesh falls apart, says once whom to invite, and withholds a machine’s results until it joins', { skip }, async (t) => {
+test('an open mesh falls apart, says once whom to invite, and withholds a machine’s results until it joins', {
+  skip,
+}, async (t) => {
   const { desk, pi, old } = await releasedDesk(t)
   await old(desk, 'hg node start --detach --slots 0; hg toolchains; hgbuild make -s own.o')
   await old(pi, 'hg node start --detach; hg toolchains')
@@ -35,7 +37,10 @@ test('an open mesh falls apart, says once whom to invite, and withholds a machin
     await old(host, 'hg node stop')
   }
 
-  assert.match(await succeeds(desk, 'hg node start --detach'), /are no longer used: h2; run `hg mesh invite` on one machine/)
+  assert.match(
+    await succeeds(desk, 'hg node start --detach'),
+    /are no longer used: h2; run `hg mesh invite` on one machine/,
+  )
   await nodesReady(desk.home)
   assert.match(await succeeds(desk, 'hgbuild make -sB own.o'), /^hybridgrid: 1 compile: 1 cached[^\n]*$/)
   assert.match(await succeeds(desk, 'hgbuild make -sB early.o'), /^hybridgrid: 1 compile: 1 here[^\n]*$/)
@@ -50,7 +55,9 @@ test('an open mesh falls apart, says once whom to invite, and withholds a machin
   assert.match(await succeeds(desk, 'hgbuild make -sB late.o'), /1 compile: 1 cached/)
 })
 
-test('a member of the last release is named with what to do, and works again after its upgrade', { skip }, async (t) => {
+test('a member of the last release is named with what to do, and works again after its upgrade', {
+  skip,
+}, async (t) => {
   const { desk, pi, old } = await releasedDesk(t)
   await old(pi, `hg mesh join ${await old(desk, 'hg mesh invite 2>/dev/null')}`)
   await eventually('the two meet', NOTICED_MS, async () => /^h2 /m.test(await old(desk, 'hg peers')))

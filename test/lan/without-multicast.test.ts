@@ -8,7 +8,7 @@ import { eventually } from '../lab/eventually.ts'
 import type { Host } from '../lab/host.ts'
 import { bringKnownCompilers } from '../lab/known-compilers.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
-import { compilersKnown, launchNode, meshComplete, peersOf, peersSeenBy, workersSeenBy } from '../lab/mesh.ts'
+import { compilersKnown, launchNode, meshComplete, peersOf, workersSeenBy } from '../lab/mesh.ts'
 import { slowSource } from '../lab/slow-source.ts'
 import { labMissing, programsMissing } from '../lab/support.ts'
 

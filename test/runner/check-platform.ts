@@ -32,6 +32,7 @@ async function checkMesh(): Promise<void> {
     run('npx hg node start --detach --slots 2', worker)
     const { port } = JSON.parse(output('npx hg node status --json', worker))
     run(`npx hg node start --detach --slots 0 --peer 127.0.0.1:${port}`, client)
+    run(`npx hg mesh join ${output('npx hg mesh invite', worker).trim()}`, client)
     const until = Date.now() + JOIN_MAX_MS
     while (JSON.parse(output('npx hg node status --json', client)).peers === 0) {
       if (Date.now() > until) throw new Error('the two nodes did not connect')

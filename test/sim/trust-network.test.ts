@@ -33,8 +33,14 @@ for (const [count, seeds] of [
       assert.equal(keysOf(nodes).length, 2, `seed ${seed}: each side has one key`)
       await lan.clock.run(2 * MINUTE_MS + 1_000)
       assert.equal(keysOf(nodes).length, 1, `seed ${seed}`)
-      assert.ok(nodes.every(({ network }) => network.offer === undefined), `seed ${seed}: the mesh is closed`)
-      assert.ok(nodes.every(({ restarts }) => restarts < 20), `seed ${seed}`)
+      assert.ok(
+        nodes.every(({ network }) => network.offer === undefined),
+        `seed ${seed}: the mesh is closed`,
+      )
+      assert.ok(
+        nodes.every(({ restarts }) => restarts < 20),
+        `seed ${seed}`,
+      )
     }
   })
 }

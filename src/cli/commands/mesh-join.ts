@@ -7,7 +7,8 @@ import { joinableNode } from '../nodes/joinable-node.ts'
 export const meshJoin: Command = {
   words: ['mesh', 'join'],
   summary: 'join a mesh with the code that one of its machines shows',
-  notes: 'Fetches the mesh key from the inviting machine, stores it, and restarts or starts this machine’s node. Without CODE, it asks for the code, which keeps that from other users of this machine.',
+  notes:
+    'Fetches the mesh key from the inviting machine, stores it, and restarts or starts this machine’s node. Without CODE, it asks for the code, which keeps that from other users of this machine.',
   argument: '[CODE]',
   joinsWords: true,
   flags: [

@@ -39,7 +39,8 @@ export async function findMembers(
     await askForCode(context, node.peers[0], 'to join its mesh, run `hg mesh invite` there')
   } else {
     const { inviter, code } = (await ask('first-contact', isFirstContact)) ?? {}
-    if (code !== undefined) terminal.err(`  it is alone in its mesh\n  ${invitationNotice(code, status, 'hg node start')}`)
+    if (code !== undefined)
+      terminal.err(`  it is alone in its mesh\n  ${invitationNotice(code, status, 'hg node start')}`)
     else if (inviter !== undefined) {
       const name = inviter.name ?? inviter.address
       await askForCode(context, name, `${name} (${inviter.address}) is inviting machines`)

@@ -12,7 +12,11 @@ export function aloneNotice(hg = 'hg'): string {
 }
 
 /** Says how other machines join this node. The code is not part of the command, where their other users could see it. */
-export function invitationNotice(code: string, { mdns, port }: Pick<NodeStatus, 'mdns' | 'port'>, command: string): string {
+export function invitationNotice(
+  code: string,
+  { mdns, port }: Pick<NodeStatus, 'mdns' | 'port'>,
+  command: string,
+): string {
   const typed = mdns ? command : `hg mesh join --peer ${onlyAddress() ?? 'THIS-MACHINE'}:${port}`
   return `to add machines ${WITHIN}, run \`${typed}\` there and enter ${code}\n`
 }

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { ifThere } from '../../../src/base/files/if-there.ts'
 import { MARKER_NAME } from '../../../src/execution/privacy/marker.ts'
+import { makeMember } from '../../lab/mesh-member.ts'
 import { flushNodes, nodesReady } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
@@ -120,6 +121,7 @@ test('a peer without nvcc keeps the results of open sources, and no private text
     'option.cu': text('SECRET_option_'),
     'open.cu': text('OPEN_source_'),
   })
+  makeMember(folder.env['HG_HOME'] ?? '')
   await folder.hg('node', 'start', '--detach', '--peer', `127.0.0.1:${peer.status.port}`)
   await nodesReady(folder, peer)
   for (const call of ['nvcc -c header.cu', '--no-remote nvcc -c option.cu', 'nvcc -c open.cu'])

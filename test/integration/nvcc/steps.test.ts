@@ -8,6 +8,7 @@ import { ifThere } from '../../../src/base/files/if-there.ts'
 import { parseSubject } from '../../../src/base/programs/tool-names.ts'
 import { MARKER_NAME } from '../../../src/execution/privacy/marker.ts'
 import { filesOf } from '../../../src/tools/nvcc/toolkit.ts'
+import { makeMember } from '../../lab/mesh-member.ts'
 import { nodesReady, toolchainsFetched } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { cudaMissing, NVCC } from '../../setup/cuda-toolkit.ts'
@@ -48,6 +49,7 @@ test('a worker with the same toolkit in another directory runs the slow steps', 
     ...Object.fromEntries(GUESSED.map((name) => [`${name}.cu`, kernel(`*a = '${name}';`)])),
     Makefile: `all: ${GUESSED.map((name) => `${name}.o`).join(' ')}\n%.o: %.cu\n\tnvcc -arch=sm_80 -MD -c $< -o $@\n`,
   })
+  makeMember(folder.env['HG_HOME'] ?? '')
   await folder.hg('node', 'start', '--detach', '--slots', '0', '--peer', `127.0.0.1:${worker.status.port}`)
   await nodesReady(folder, worker)
   // A worker looks for its toolkit only once its client has used one.

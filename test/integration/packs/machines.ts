@@ -11,6 +11,7 @@ import { encodePackEntry, isPackEntry } from '../../../src/cache/pack-entry.ts'
 import { decodePortableEntry } from '../../../src/cache/portable-entry.ts'
 import { temporarySigner } from '../../../src/node/libp2p/peer-signatures.ts'
 import { SAMPLE_EVERY } from '../../../src/repeats/packs/part-samples.ts'
+import { makeMember } from '../../lab/mesh-member.ts'
 import { flushNodes, nodeListens } from '../../lab/nodes.ts'
 import { RepeatFolder, UNCHECKED } from '../repeats/repeat-folder.ts'
 import { undo } from '../undo.ts'
@@ -62,6 +63,7 @@ export class Machine extends RepeatFolder {
   constructor(t: TestContext, project: SharedProject, env: Readonly<Record<string, string>> = {}) {
     super(t, {}, { ...UNCHECKED, HG_LOOKUP_GRACE_MS: '10000', ...env })
     this.#project = project
+    makeMember(this.home)
   }
 
   async start(...peers: readonly Machine[]): Promise<this> {

@@ -91,7 +91,7 @@ test('a Mac serves first hits from an archive without the node', { skip }, async
   await assertFromParts(second, join(bin, 'hgbuild'))
 })
 
-test('a mesh with a key passes packs on, also when the machine that built them is gone', { skip }, async (t) => {
+test('a mesh passes packs on, also when the machine that built them is gone', { skip }, async (t) => {
   const project = new SharedProject(t)
   const machine = () => new Machine(t, project, project.meshKey())
   const builder = await machine().start()
@@ -108,17 +108,6 @@ test('a mesh with a key passes packs on, also when the machine that built them i
   const later = await machine().start(colleague)
   await nodesReady(colleague, later)
   await assertFromParts(later)
-})
-
-test('in an open mesh, first hits go through the node', { skip }, async (t) => {
-  const project = new SharedProject(t)
-  const builder = await new Machine(t, project).start()
-  await builder.build()
-  const colleague = await new Machine(t, project).start(builder)
-  await nodesReady(builder, colleague)
-  const { repeated, summary } = await colleague.build()
-  assert.match(summary, ALL_CACHED)
-  assert.equal(repeated, 0)
 })
 
 test('a pull request gets the results of its unchanged sources through the pack in the bucket', {

@@ -12,6 +12,7 @@ import { isJobList } from '../../../src/status/job-listing.ts'
 import { mustRun, runCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { bringKnownCompilers } from '../../lab/known-compilers.ts'
+import { makeMember } from '../../lab/mesh-member.ts'
 import { workersOf } from '../../lab/nodes.ts'
 import { machineEnvironment } from '../oracle/oracle-mesh.ts'
 import { undo } from '../undo.ts'
@@ -44,7 +45,7 @@ async function recordedNode(t: TestContext) {
   }
   for (const [name, text] of Object.entries(FILES)) write(name, text)
   const home = join(folder, 'state')
-  mkdirSync(home)
+  makeMember(home)
   bringKnownCompilers(home)
   const peer = await startRecordingPeer(join(folder, 'recorder.key'))
   undo(t, () => peer.stop())

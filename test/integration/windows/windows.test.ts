@@ -46,6 +46,7 @@ test('a Windows machine builds with another one, and finds results again', { ski
   const objects = taken()
   assert.match(plain.stderr, /'absent' undeclared/)
 
+  windows.makeMembers('worker', 'client')
   windows.start('hg node start --name worker --port 26210 --http-port 26211', 'worker')
   windows.start('hg node start --name client --port 26212 --http-port 26213 --slots 0 --peer 127.0.0.1:26210', 'client')
   await eventually('both know each other and their compilers', SLOW_MS, async () => {

@@ -17,6 +17,7 @@ import { PACKAGE_TARGETS } from '../../../scripts/packages/package-targets.ts'
 import { agentAddress } from '../../../src/base/launcher/agent-address.ts'
 import { type CommandOptions, describeResult, type Running, startCommand } from '../../lab/command.ts'
 import { flushScript } from '../../lab/flush-script.ts'
+import { makeMember } from '../../lab/mesh-member.ts'
 import { packagesMissing, WINE, wineMissing } from '../../setup/prepared-packages.ts'
 import { windowsCompiler } from '../../setup/windows-compiler.ts'
 import { windowsMake } from '../../setup/windows-make.ts'
@@ -119,6 +120,11 @@ export class WindowsMachine {
     }).ended
     const read = (file = '') => readFileSync(file, 'utf8').replaceAll('\r\n', '\n')
     return { exitCode, stdout: read(out), stderr: read(err) }
+  }
+
+  /** Puts these nodes into the tests' mesh. */
+  makeMembers(...nodes: readonly string[]): void {
+    for (const node of nodes) makeMember(join(this.#folder, 'x/home', node))
   }
 
   /** Has a node finish its deferred work. Only a program inside Wine can reach its pipe. */
