@@ -62,8 +62,8 @@ export class RoutedMesh {
     })
   }
 
-  /** Starts a node with `--peer` for each of `named`. A node that is `old` lacks the peer exchange. */
-  async start(named: readonly RoutedNode[], version: 'current' | 'old' = 'current'): Promise<RoutedNode> {
+  /** Starts a node with `--peer` for each of `named`. */
+  async start(named: readonly RoutedNode[]): Promise<RoutedNode> {
     const { clock, network, random } = this
     const name = random.hex(26) // As long as a real id.
     const sim = new SimNode({ clock, network, random, neighbours: this.#neighbours }, { name, multicast: false })
@@ -98,7 +98,7 @@ export class RoutedMesh {
       connected: (peer) => dialer.remember(peer, [this.#nodes.get(peer)?.address ?? []].flat()),
       disconnected: (peer) => dialer.lost(peer),
     })
-    if (version === 'current') new PeerExchange({ ...components, mesh: this.#meshOf(node) }, this.#limits).start()
+    new PeerExchange({ ...components, mesh: this.#meshOf(node) }, this.#limits).start()
     await sim.start()
     await sim.coordinator.stop() // Counting votes at every join would be half of the simulation's time.
     for (const other of named) dialer.addStatic(other.address)

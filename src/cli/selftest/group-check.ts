@@ -13,7 +13,7 @@ export async function checkGroups(
 ): Promise<Cell | undefined> {
   const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
   const asking = ask('group-probes', isGroupProbes, { ...compiler, env: variables }, PROBES_MAX_MS)
-  const probes = await asking.catch(() => undefined) // Nodes before 0.6 have no groups.
+  const probes = await asking.catch(() => undefined) // The other checks report a node that is lost.
   if (!probes) return undefined
   const { compatible, identical } = probes
   if (compatible === null) return pass(identical === null ? undefined : 'only for compatible compilers')

@@ -74,7 +74,7 @@ interface RepeatedOutput {
   digest(): string | undefined
 }
 
-/** What `hgbuild` says about a build. Older versions name no destinations. */
+/** What `hgbuild` says about a build. */
 interface BuildFacts {
   readonly cwd: string
   readonly words?: readonly string[]

@@ -11,6 +11,7 @@ import {
   canRun,
   expectedMs,
   FAR_SLOWER,
+  freeSlots,
   isPreemptible,
   JOB_KINDS,
   type LocalPlacement,
@@ -334,7 +335,7 @@ export class Dispatcher {
       keepsSlot,
       expectedMs: expectedMs(peer, job.costMs),
       waits: () => held.position() >= capacity(peer),
-      refused: () => this.#loads.noteRefusal(id),
+      refused: () => this.#loads.noteRefusal(id, freeSlots(peer) > peer.lent ? 'nothing' : 'slots'),
       release: () => {
         this.#yielding.delete(lease)
         if (held.release()) this.#serve()

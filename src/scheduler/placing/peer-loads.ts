@@ -19,8 +19,8 @@ export interface PlacementPeer extends PeerToolchains {
   readonly loadByOthers: number
   /** Free slots that run compiles ahead, which would have to be preempted. */
   readonly lent: number
-  /** Whether it takes jobs that it can preempt. */
-  readonly lends: boolean
+  /** What it offers to jobs that it can preempt: idle slots, and also places in its queue. */
+  readonly lends: 'nothing' | 'slots' | 'queue'
   /** The number of our jobs that it has. */
   readonly inFlight: number
   /** How many of them are guesses that still wait there. The peer serves a call before these. */
@@ -63,6 +63,8 @@ interface Held {
   until?: number
 }
 
+/** A worker on which a guess has waited in vain runs long compiles. For this long, guesses take only its idle slots. */
+const NO_QUEUE_MS = 30_000
 /** A job is always expected to need at least this share of its elapsed time again. */
 const UNSURE_SHARE = 0.25
 
@@ -71,7 +73,7 @@ export class PeerLoads {
   readonly #components: PeerLoadsComponents
   /** Our jobs at each peer, and those that ended so recently that its last announcement may still count them. */
   readonly #held = new AgingMap<PeerId, Set<Held>>(PEERS_MAX)
-  readonly #refusedAt = new AgingMap<PeerId, number>(PEERS_MAX)
+  readonly #refusals = new AgingMap<PeerId, Pick<PlacementPeer, 'lends'> & { readonly until: number }>(PEERS_MAX)
   /** Cached by the announced list, which stays the same object until it changes. */
   readonly #toolchainIds = new WeakMap<
     readonly AnnouncedToolchain[],
@@ -100,9 +102,10 @@ export class PeerLoads {
     return { position: () => (isUnderWay(held) ? earlier.filter(isUnderWay).length : 0), release }
   }
 
-  /** A peer has refused a job that it can preempt, so it gets no other for a while. */
-  noteRefusal(peer: PeerId): void {
-    this.#refusedAt.set(peer, this.#components.clock.now())
+  /** A peer has refused a job, so for a while it is assumed to lend no more than this. */
+  noteRefusal(peer: PeerId, lends: PlacementPeer['lends']): void {
+    const until = this.#components.clock.now() + (lends === 'nothing' ? AHEAD_PEER_REST_MS : NO_QUEUE_MS)
+    this.#refusals.set(peer, { lends, until })
   }
 
   /** What placement needs to know of a peer. */
@@ -133,6 +136,7 @@ export class PeerLoads {
     }
     const beyondSlots = Math.max(0, foreign) + inFlight - capacity(announcement)
     const waiting = beyondSlots > 0 ? [...(own ?? [])].filter(isUnderWay).slice(-beyondSlots) : []
+    const refusal = this.#refusals.get(id)
     const { toolchains, exactOnly } = this.#idsOf(announcement)
     return {
       id,
@@ -148,7 +152,7 @@ export class PeerLoads {
       failures,
       running: Math.max(0, foreign) + inFlight - queued,
       lent: Math.max(0, lent),
-      lends: now - (this.#refusedAt.get(id) ?? Number.NEGATIVE_INFINITY) >= AHEAD_PEER_REST_MS,
+      lends: refusal !== undefined && now < refusal.until ? refusal.lends : 'queue',
       remainingMs: remainingMs + Math.max(0, foreign) * costs.typicalMs,
       speed: relativeSpeeds.asLocal(id, 1),
       latencyMs: latencyMs(id),

@@ -157,7 +157,7 @@ export function usablePeers(
     [(peer) => canRun(peer, job), lost('no-toolchain')],
     [(peer) => !job.refusedBy?.has(peer.id), { to: 'local', reason: 'declined-before' }],
     [(peer) => !tried.has(peer.id) && (kind === 'call' || isReliable(peer)), lost('peers-lost')],
-    [(peer) => capacity(peer) > 0 && (peer.lends || !isPreemptible(job)), noRoom('slots')],
+    [(peer) => capacity(peer) > 0 && !(isPreemptible(job) && peer.lends === 'nothing'), noRoom('slots')],
     [(peer) => fits(peer, job) || load(peer) > 0, noRoom('memory')],
     [(peer) => gains(peer, Number.POSITIVE_INFINITY), stays('brief')],
     [(peer) => gains(peer, peer.relativeSpeed), stays('slower')],
@@ -198,7 +198,7 @@ export function isPreemptible({ kind }: Pick<PlacementJob, 'kind'>): boolean {
 /** A worker serves its queue by turns, so a client with less than its share joins that queue however long it has to wait. */
 function mayQueue(peer: PlacementPeer, job: PlacementJob): boolean {
   const { kind = 'call' } = job
-  const isAllowed = kind === 'call' || (kind === 'guess' && peer.queued === 0)
+  const isAllowed = kind === 'call' || (kind === 'guess' && peer.lends === 'queue' && peer.queued === 0)
   if (!isAllowed || !fits(peer, job) || peer.queued >= QUEUED_MAX) return false
   if (peer.inFlight === 0) return true
   const slots = capacity(peer)

@@ -52,13 +52,6 @@ test('a node that names members of two meshes joins them', async () => {
   await assertFullWithin(mesh, 5)
 })
 
-test('a node of an older version is passed on, although it asks nobody', async () => {
-  const { mesh, first } = await star(5)
-  await mesh.clock.run(2 * EXCHANGE_REST_MAX_MS)
-  await mesh.start([first], 'old')
-  await assertFullWithin(mesh, 180)
-})
-
 test('a split that outlasts the redials heals through the named member', async () => {
   const { mesh } = await star(4)
   const heal = mesh.network.partition(mesh.ids.slice(0, 2), mesh.ids.slice(2))

@@ -25,7 +25,7 @@ const IDLE = {
 
 function peer(id: string, toolchain: ToolchainId, speed: number): PlacementPeer {
   const offer = { toolchains: new Set([toolchain]), slots: 4, roomBytes: 1, latencyMs: 1 }
-  return { id: id as PeerId, ...offer, ...IDLE, lends: true, speed, relativeSpeed: speed }
+  return { id: id as PeerId, ...offer, ...IDLE, lends: 'queue', speed, relativeSpeed: speed }
 }
 const PI = peer('pi', DEBIAN, 0.25)
 const PC = peer('pc', DEBIAN, 1)

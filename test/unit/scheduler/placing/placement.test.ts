@@ -24,7 +24,7 @@ function peer(id: string, facts: Partial<Omit<PlacementPeer, 'id'>> = {}): Place
     queued: 0,
     loadByOthers: 0,
     lent: 0,
-    lends: true,
+    lends: 'queue',
     inFlight: 0,
     waitingGuesses: 0,
     remainingMs: 0,
