@@ -76,7 +76,7 @@ test('with default settings, a stranger and a node of the last release learn not
   await meshComplete([user, colleague], NOTICED_MS)
   await nodesReady(user.home, colleague.home)
   await work(2)
-  assert.ok(filesBelow(colleague.home).flatMap(plantedIn).includes('SECRET_source_'), 'a member does get the sources')
+  assert.ok(filesBelow(colleague.home).flatMap(plantedIn).includes('SECRET_header_'), 'a member does get the text')
 
   const traffic = readFileSync(join(user.folder, 'traffic'))
   assert.ok(traffic.includes('name=h4'), 'the capture has the strangers’ packets')

@@ -41,6 +41,7 @@ function node(t: TestContext, { database = tablesInMemory(HISTORY_TABLES), canCa
     ...{ clock, jobs, history, recorder },
     lost: { during: () => [] },
     loadInterest: { renew: nothing },
+    lookAround: nothing,
     privacy: { buildBegins: nothing, buildEnded: nothing },
   } as unknown as AnswersComponents)
   const ask = async (name: string, args = {}) => handlers.get(name)?.({ build: 'b', ...args })

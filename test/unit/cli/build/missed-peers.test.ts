@@ -13,7 +13,7 @@ function said(compiles: number, ...unreached: readonly object[]): Promise<string
 
 test('a build that found no peer reports one that cannot join', async () => {
   const told = 'box cannot join the mesh: `hg peers` shows why'
-  assert.equal(await said(3, { ...BOX, reason: 'other-key', name: 'theirs' }, BOX), told)
+  assert.equal(await said(3, { ...BOX, reason: 'other-key', name: 'theirs', id: 'theirs' }, BOX), told)
   assert.equal(await said(0, BOX), undefined)
   assert.equal(await said(3), undefined)
 })

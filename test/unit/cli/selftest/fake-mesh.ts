@@ -45,7 +45,6 @@ export interface FakeMesh {
   readonly peers: readonly FakePeer[]
   readonly unreached?: readonly UnreachedPeer[]
   readonly mdns?: boolean
-  readonly meshOpen?: boolean
   /** What `cc -v` prints; empty if there is no compiler. */
   readonly compiler?: string
 }
@@ -57,7 +56,6 @@ const HOUR_MS = 3_600_000
 
 /** Runs the self-test in simulated time, among Raspberry Pis unless told otherwise. An "object" is a copy of its source. */
 export async function selftestIn({
-  meshOpen = false,
   self,
   peers,
   unreached = [],
@@ -95,7 +93,7 @@ export async function selftestIn({
     return clock.now() < probingSince + ms ? 'running' : why === undefined ? 'passed' : 'failed'
   }
   const node: LocalNode = {
-    status: { ...STATUS, meshOpen, name: 'desk', mdns, startedAt: clock.wallTime() - HOUR_MS },
+    status: { ...STATUS, name: 'desk', mdns, startedAt: clock.wallTime() - HOUR_MS },
     workers: async () => workers(peers.filter(({ fault }) => fault !== 'joins-late' || files.size > 0)),
     workersPage: async () => workers(peers.filter(({ fault }) => fault !== 'unlisted')),
     search: async () => unreached,

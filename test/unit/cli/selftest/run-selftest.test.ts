@@ -124,14 +124,6 @@ suite('hg selftest with one peer', () => {
 })
 
 suite('hg selftest in a mesh', () => {
-  test('suggests a mesh key only where the compiler could then be sent', async () => {
-    const advice = async (meshOpen: boolean, peer: Partial<FakePeer>) =>
-      explanation(await selftestIn({ meshOpen, peers: [{ name: 'pi', fault: NEVER, ...peer }] }), 'simple')
-    assert.match(await advice(true, { sandboxed: true }), /`hg mesh invite`/)
-    assert.doesNotMatch(await advice(true, { sandboxed: false }), /invite/)
-    assert.doesNotMatch(await advice(false, { sandboxed: true }), /invite/)
-  })
-
   test('a dead peer and one without slots leave the other columns alone', async () => {
     const report = await selftestIn({ peers: [{ name: 'a', fault: 'hangs' }, { name: 'b', slots: 0 }, { name: 'c' }] })
     assert.deepEqual(

@@ -91,9 +91,8 @@ suite('the banner of a node', () => {
     assert.match(banner, /^ {2}nodes {3}port 9000$/m)
   })
 
-  test('that the mesh is open, and compiles are not confined', () => {
-    const banner = nodeBanner({ ...STATUS, meshOpen: true, mdns: false, sandboxMissing: 'no namespaces' }, STATUS)
-    assert.match(banner, /can now receive your source files; .*`hg mesh invite`.*`hgbuild --no-remote`/)
+  test('that mDNS is off, and compiles are not confined', () => {
+    const banner = nodeBanner({ ...STATUS, mdns: false, sandboxMissing: 'no namespaces' }, STATUS)
     assert.match(banner, /mDNS is off/)
     assert.match(banner, /not sandboxed \(no namespaces\): see `hg doctor`/)
   })

@@ -50,13 +50,12 @@ test('the new key goes to the confirmed members only, and each outcome is report
     member: (session) => receiveKey(member, session),
     latecomer: (session) => receiveKey(latecomer, session),
     blocking: (session) => receiveKey({ ...blocking, isBlocked: (peer) => peer === SENDER }, session),
-    released: undefined,
     crashing: (session) => session.abort(new Error('killed')),
   })
-  const { deliveries } = await rotateKey(own, ['member', 'blocking', 'released', 'crashing', 'gone'], PORT)
+  const { deliveries } = await rotateKey(own, ['member', 'blocking', 'crashing', 'gone'], PORT)
   assert.deepEqual(
     deliveries.map(({ outcome }) => outcome),
-    ['accepted', 'blocked', 'unsupported', 'unanswered', 'unanswered'],
+    ['accepted', 'blocked', 'unanswered', 'unanswered'],
   )
   assert.notEqual(own.key(), OLD_KEY)
   assert.deepEqual([member.key(), latecomer.key(), blocking.key()], [own.key(), OLD_KEY, OLD_KEY])
