@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import type { FrontEnd } from '../../test/front-ends/front-end.ts'
 import { LANGUAGE_FRONT_ENDS } from '../../test/front-ends/languages.ts'
 import { PYTHON_FRONT_ENDS } from '../../test/front-ends/python.ts'
+import { mustRun } from '../../test/lab/command.ts'
 import { flushNodes } from '../../test/lab/nodes.ts'
 import { installPipAndUv } from '../../test/setup/front-ends.ts'
 import type { Contender, Field } from '../contenders/contender.ts'
@@ -104,6 +105,7 @@ function workOf(name: Name, { shared }: Field): BuildWork {
     await rm(root, { recursive: true, force: true })
     for (const directory of [tree, out, temporary]) await mkdir(directory, { recursive: true })
     await write(tree)
+    await mustRun(['sh', '-c', 'git init -q && git add -f .'], { cwd: tree }) // Peers get no guesses at untracked files.
   }
   return { tree, command: ['env', `OUT=${out}`, `TMPDIR=${temporary}`, 'sh', '-c', build], reset }
 }

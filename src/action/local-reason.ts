@@ -98,7 +98,7 @@ export const COMMON_REASONS = {
     why: 'it reads the output of a compile that had to stay on this machine',
     brief: 'made from private input',
     remedy:
-      'An input was built with `--no-remote` or for another mesh. If it may be shared, build it again without that.',
+      'An input was built with `--no-remote` or for another mesh, or may hold a secret of a build script. If it may be shared, build it again without that.',
   },
   'other-mesh': {
     why: 'the node runs with another mesh key than the build',

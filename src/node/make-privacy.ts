@@ -5,7 +5,7 @@ import { OutputRecords } from '../execution/privacy/output-records.ts'
 import { Privacy } from '../execution/privacy/privacy.ts'
 import { recordsIn } from '../execution/privacy/record-file.ts'
 import type { History } from '../status/history/history.ts'
-import { namedPaths } from '../tools/registry.ts'
+import { namedPaths, readsSecret } from '../tools/registry.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { Membership } from './make-membership.ts'
 import type { NodeBasics } from './node-basics.ts'
@@ -35,6 +35,7 @@ export function makePrivacy(
       destinations,
       resultFolders,
       outputs,
+      readsSecret: (call, inputs) => readsSecret(table, call, inputs),
       namedMarkers: new NamedMarkers({ clock, log }),
       commandOfBuild(id) {
         const build = history.build(id)

@@ -7,6 +7,7 @@ import type { WorkerRules } from '../contract/worker-rules.ts'
 import type { Call } from '../execution/calls/call.ts'
 import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
 import type { NamedPaths } from '../execution/calls/named-paths.ts'
+import type { PathTable } from '../inputs/path-table.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { ToolchainInventory } from '../toolchain/shipping/inventory.ts'
@@ -38,9 +39,14 @@ export interface ToolDefinition {
   namedPaths(args: readonly string[]): NamedPaths
   /** The sources that a command line names, if they can be others than its subject. For reports only. */
   sourcesIn?(args: readonly string[]): readonly string[]
+  /** For a call of any tool that this tool's build has started. */
+  readonly readsSecret?: ReadsSecret
   /** What `hg cache share` prints. Undefined if the directory has no project for this tool. */
   sharingSetup?(request: SharingRequest): SharingSetup | undefined
 }
+
+/** Whether a call's arguments or inputs may hold a secret. */
+export type ReadsSecret = (table: PathTable, call: Call, inputs: () => readonly string[]) => boolean
 
 export interface SharingRequest {
   readonly cwd: string

@@ -6,7 +6,7 @@ import type { ToolchainKind } from '../toolchain/toolchain-kind.ts'
 import { CC } from './cc/definition.ts'
 import { CLANG_TIDY } from './clang-tidy/definition.ts'
 import { commandCache } from './commands/definition.ts'
-import type { ToolClient, ToolDefinition } from './definition.ts'
+import type { ReadsSecret, ToolClient, ToolDefinition } from './definition.ts'
 import type { ClientHost } from './host.ts'
 import { NVCC } from './nvcc/definition.ts'
 import { RUSTC } from './rustc/definition.ts'
@@ -55,6 +55,9 @@ export function describeCall(call: Call): Described {
 }
 
 export const namedPaths: NamedPathsOf = (program, args) => TOOLS[toolOf(program)].namedPaths(args)
+
+export const readsSecret: ReadsSecret = (...question) =>
+  TOOL_NAMES.some((name) => TOOLS[name].readsSecret?.(...question))
 
 export function kindOf(driver: string): ToolchainKind {
   return TOOLS[toolOf(driver)].toolchains

@@ -40,6 +40,7 @@ export interface PrivacyComponents {
   readonly isNodeUnsafe?: () => boolean
   /** The command of a build that began under an earlier node. */
   readonly commandOfBuild?: (build: string) => BuildCommand | undefined
+  readonly readsSecret?: (call: Call, inputs: () => readonly string[]) => boolean
   readonly namedMarkers?: Pick<NamedMarkers, 'of'>
 }
 
@@ -291,6 +292,8 @@ export class Privacy {
       known.addCommand(call.hello.compiler, args, inputs?.kind === 'tree' ? inputs.tree : undefined)
     if (inputs?.kind === 'project') known.addFiles(inputs.files.map(({ path }) => path))
     known.addFiles(origins)
+    const read = () => [...known.namedFiles, ...(inputs?.kind === 'tree' ? inputs.tree.files.map(resolvedPath) : [])]
+    if (this.#components.readsSecret?.(call, read)) known.inputFolders().isPrivate = true
     return known.inputFolders()
   }
 

@@ -2,6 +2,7 @@ import { subjectOf } from '../../base/programs/tool-names.ts'
 import type { ToolDefinition } from '../definition.ts'
 import { gccStylePaths } from '../shared/named-paths.ts'
 import { rustcComponents } from './components.ts'
+import { readsScriptSecret } from './generated-secrets.ts'
 import { RUSTC_TOOLCHAINS } from './rustc-identity.ts'
 import { RUSTC_RULES } from './rustc-rules.ts'
 import { rustcTool } from './rustc-tool.ts'
@@ -25,6 +26,7 @@ export const RUSTC: ToolDefinition = {
     return { subject: source ? subjectOf(source, 'rustc') : hello.tool, isCompile: source !== undefined }
   },
   worker: () => ({ rules: RUSTC_RULES }),
+  readsSecret: readsScriptSecret,
   namedPaths: gccStylePaths,
   sourcesIn: (args) => args.filter((arg) => arg.endsWith('.rs') && !arg.startsWith('-')),
 }

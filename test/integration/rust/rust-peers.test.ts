@@ -99,6 +99,27 @@ suite('Rust on a worker that does not know the toolchain', { skip }, () => {
     assert.deepEqual(filesBelow(mesh.homes[1] ?? '').flatMap(plantedIn), [])
   })
 
+  test('C that a build script compiles stays if it has a secret, and goes to the peer otherwise', async () => {
+    const project = workspace()
+      .crate('top', '#[link(name = "text", kind = "static")] extern "C" {}')
+      .write(
+        'top/build.rs',
+        `fn main() {
+          let (out, token) = (std::env::var("OUT_DIR").unwrap(), std::env::var("TOKEN").unwrap());
+          std::fs::write(format!("{out}/text.h"), format!("char text[] = {token:?};")).unwrap();
+          let steps = "echo '#include <text.h>' >a.c; echo 'int NAME;' >b.c; echo 'int NAME;' >c.c
+            cc -I. -c a.c; cc -DNAME=$TOKEN -c b.c; cc -DNAME=OPEN_c_ -c c.c; ar crs libtext.a ?.o";
+          assert!(std::process::Command::new("sh").args(["-ec", steps]).current_dir(&out).status().unwrap().success());
+          println!("cargo:rustc-link-search=native={out}");
+        }`,
+      )
+    project.env['TOKEN'] = 'SECRET_c_'
+    const ofC = { 'a.c': 'private-input', 'b.c': 'private-input', 'c.c': 'worker' }
+    await project.expect({ 'top/build.rs': 'links', ...ofC, top: 'private-variable' }, BUILD)
+    await flushNodes(mesh)
+    assert.deepEqual([...new Set(filesBelow(mesh.homes[1] ?? '').flatMap(plantedIn))], ['OPEN_c_'])
+  })
+
   test('harmless values, compiler options and variables that are only named keep nothing back', async () => {
     for (const [name, value] of Object.entries({ MODE: 'release', PREFIX: '/usr', CFLAGS: '-O2 -fno-plt' })) {
       const project = using(GENERATED, script(`"${name}"`, `${NAMED} let _ = std::env::var("TOKEN");`))
