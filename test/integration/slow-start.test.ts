@@ -13,6 +13,7 @@ import { EXIT } from '../../src/cli/exit-codes.ts'
 import { ensureNode } from '../../src/cli/nodes/ensure-node.ts'
 import { processAlive } from '../../src/cli/nodes/processes.ts'
 import { runNode } from '../../src/cli/nodes/start-node.ts'
+import { packageVersion } from '../../src/cli/package-folder.ts'
 import { resolveSettings } from '../../src/node/settings/settings.ts'
 import { isNodeStatus } from '../../src/status/snapshot.ts'
 import { describeResult, runCommand, startCommand } from '../lab/command.ts'
@@ -41,7 +42,13 @@ function ownHome(t: TestContext) {
 test('a build does not wait for a node that starts slowly, and the node is there for the next', async (t) => {
   const { folder, home, env, ask } = ownHome(t)
   const told: number[] = []
-  const init = { stateDirectory: home, env, cwd: folder, version: '0.1.0', waiting: (pid: number) => told.push(pid) }
+  const init = {
+    stateDirectory: home,
+    env,
+    cwd: folder,
+    version: packageVersion,
+    waiting: (pid: number) => told.push(pid),
+  }
   const clock = new SimClock()
   const first = ensureNode({ clock, ask: async () => undefined }, init)
   await eventually('the build waits for the node', START_MAX_MS, () => clock.pending === 2) // Its patience, and its next look.
