@@ -39,7 +39,7 @@ const BUILDS: Record<string, { readonly files: Record<string, string>; readonly 
       'src/meson.build': `project('p', 'c')
 static_library('p', configure_file(input: 'plan.in', output: 'plan.c', copy: true), implicit_include_directories: false)`,
     },
-    script: 'meson setup . ../src && hgbuild ninja',
+    script: 'CC=gcc meson setup . ../src && hgbuild ninja', // Without CC, it would use an installed sccache.
   },
   autoconf: {
     files: {
