@@ -42,7 +42,7 @@ test('a worker with another version of clang helps once the right one is install
   mkdirSync(bin, { recursive: true })
   writeFileSync(join(cwd, 'a.c'), 'int a;\n')
   writeFileSync(join(cwd, 'Makefile'), 'a.o: a.c ; clang-19 -c a.c\n')
-  const client = await startLoopbackNode(cwd, 'client', { flags: ['--slots', '0'] })
+  const client = await startLoopbackNode(cwd, 'client', { flags: ['--slots', '0', '--no-ship-toolchains'] })
   nodes.push(client)
   const prefix = ['unshare', '--mount', '--propagation', 'private', 'sh', '-c', WITHOUT_CLANG, 'sh', clang, bin]
   nodes.push(await startLoopbackNode(cwd, 'worker', { others: [client], prefix, flags: ['--slots', '16'] }))
