@@ -7,12 +7,11 @@ const LAYERS = [
   ...['agent', 'look-ahead/speculation', 'look-ahead/ahead', 'repeats', 'tools', 'status', 'node'],
 ]
 
-/** What each directory may import. The launcher and the page are separate programs, which only `cli` may use. */
+/** What each directory may import. The page is a separate program, which only `cli` may use. */
 const IMPORTS = {
   ...Object.fromEntries(LAYERS.map((layer, at) => [layer, LAYERS.slice(0, at)])),
-  launcher: ['base', 'protocols'],
   page: ['base', 'status'],
-  cli: [...LAYERS, 'launcher', 'page'],
+  cli: [...LAYERS, 'page'],
 }
 
 const within = (...directories) => `^src/(${directories.join('|')})/`

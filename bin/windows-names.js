@@ -39,11 +39,11 @@ function writeScripts(folder) {
     hg: [hg],
     hybridgrid: ['@setlocal', '@set HG_CALLED_AS=hybridgrid', hg],
     hgbuild: [
-      `@if not exist "${root}\\dist\\launcher.exe" goto twin`,
+      `@if not exist "${root}\\dist\\launcher.exe" goto plain`,
       `@"${root}\\dist\\launcher.exe" %*`,
       '@exit /b %errorlevel%',
-      ':twin',
-      `@${node} "${root}\\dist\\launcher.js" %*`,
+      ':plain',
+      `@${node} "${root}\\dist\\hgbuild.js" %*`,
     ],
   }
   for (const [name, text] of Object.entries(lines)) {

@@ -6,7 +6,7 @@ import { writeBytecode } from '../src/cli/bytecode.ts'
 import { HEAP_FLAGS } from '../src/cli/package-folder.ts'
 
 /** Entry points of what people and builds start. */
-const PROGRAMS = ['src/cli/hg.ts', 'src/cli/hgbuild.ts', 'src/launcher/launcher.ts']
+const PROGRAMS = ['src/cli/hg.ts', 'src/cli/hgbuild.ts']
 /** Picks and loads a bundle of `hg` or `hgbuild`. */
 const LOADER = 'src/cli/load-program.ts'
 /** What builds wait for. They are CommonJS, because Node can run only scripts from saved bytecode. */
@@ -161,19 +161,15 @@ const REQUIRE = `import { createRequire as requireFor } from 'node:module'; cons
  * runs without the mesh: for want of a Node no build fails. zstd came with Node 23.8, and was backported to 22.15.
  */
 function gate(name: string): string {
-  const called = name === 'launcher' ? 'hgbuild' : name
-  const load =
-    name === 'launcher'
-      ? `import('./pieces/launcher.js')`
-      : `import('./pieces/load-program.js').then(function (loader) { return loader.loadProgram('${name}') })`
+  const load = `import('./pieces/load-program.js').then(function (loader) { return loader.loadProgram('${name}') })`
   return `var version = process.versions.node.split('.').map(Number)
 var oldest = version[0] === 23 ? [23, 8] : [22, 15]
 if (version[0] > oldest[0] || (version[0] === oldest[0] && version[1] >= oldest[1])) {
   ${name === 'hg' ? RESET_HEAP_FLAGS : ''}${load}
 } else {
-  process.stderr.write('${called}: needs Node ' + oldest.join('.') + ' or newer; this is v' + process.versions.node + '. The prebuilt packages include Node: see docs/usage.md\\n')
+  process.stderr.write('${name}: needs Node ' + oldest.join('.') + ' or newer; this is v' + process.versions.node + '. The prebuilt packages include Node: see docs/usage.md\\n')
   process.exitCode = 1
-${called === 'hgbuild' ? RUN_PLAINLY : ''}}
+${name === 'hgbuild' ? RUN_PLAINLY : ''}}
 `
 }
 

@@ -8,7 +8,6 @@ import { systemRandom } from '../base/random.ts'
 import { MADE_BY_PEERS } from '../toolchain/targets.ts'
 import { agentOf, holdBuild } from './agent-client.ts'
 import { descriptorsToPass, openDescriptors } from './build/descriptors.ts'
-import { compileAtPeers } from './build/peer-compile.ts'
 import { ignoreSignals, inProcessState, takeProcessState } from './build/process-state.ts'
 import type { Screen } from './build/progress-line.ts'
 import { endAs, runCommand } from './build/run-command.ts'
@@ -95,12 +94,9 @@ async function main(): Promise<void> {
       holdBuild: (build) => holdBuild(stateDirectory, build),
       terminal: { out: (text) => write(1, printableLines(text)), err: writeMessage },
       compilers: new CompilersFolder({ clock: systemClock, random: systemRandom }, { stateDirectory, launcher }),
-      compileAtPeers: (call) => compileAtPeers(systemClock, call),
       run: (given) => {
         const command = { ...given, descriptors, ignored }
-        return runCommand(
-          state && launcher?.kind === 'native' ? inProcessState(state, launcher.file, command) : command,
-        )
+        return runCommand(state && launcher ? inProcessState(state, launcher.file, command) : command)
       },
     },
     {

@@ -180,7 +180,8 @@ static struct call read_arguments(char **argv) {
   }
   if (names_target(args)) exec_node(argv + 1);
   for (char **arg = argv + 1; arg < args; arg++) setenv(option_variable(*arg), option_value(*arg), 1);
-  return compile_with(args, true);
+  if (getenv(TARGET_VARIABLE) == NULL) return compile_with(args, true);
+  return (struct call){args[0], NO_COMPILER, NULL, args + 1, true, announces_place(args[0]), false, false};
 }
 
 struct call read_call(char **argv) {

@@ -23,6 +23,7 @@
 #define NODE_START_MS 15000
 #endif
 #define NODE_STOPPED "the node stopped during the build; compiles ran locally while it was down"
+#define NO_COMPILER "/hybridgrid/no-compiler"
 #define OWN_TRACER_NAME "hg-observer"
 #define PLUGIN_TRAPS_VARIABLE "HG_TRAPPED_PLUGIN_IMPORTS"
 #define PRELOAD_VARIABLE "HG_PRELOAD"
@@ -37,6 +38,7 @@
 #define STATE_VARIABLE "HG_PROCESS_STATE"
 #define TABLE_MARK "hg-written-here:"
 #define TABLE_MAX_BYTES 49152
+#define TARGET_VARIABLE "HG_TARGET"
 #define TERMINALS_VARIABLE "HG_CAPTURED_TERMINALS"
 #define TRACED_VIEW " traced"
 #define TRAPS_VARIABLE "HG_TRAPPED_IMPORTS"

@@ -37,7 +37,7 @@ int main(int argc, char **argv) {
   bool is_nested = getenv(GUARD_VARIABLE) != NULL && !call.is_followed;
   if (is_nested || (call.called_path != NULL && !call.is_relative) || !can_print()) exec_compiler();
   bool has_tracer = is_traced();
-  if (!has_tracer) serve_early_call(&call);
+  if (!has_tracer && strcmp(call.compiler, NO_COMPILER) != 0) serve_early_call(&call);
   /* Only the node can tell an observed command all that a call within it has read. */
   if (command_tracer() == 0 && !has_tracer) repeat_call(&call);
   bool connected = connect_to_agent();

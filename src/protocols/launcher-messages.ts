@@ -66,11 +66,11 @@ const CALL = joined(
       announcesPlace: ANNOUNCES_PLACE,
     },
     {
-      /** MAKEFLAGS names a jobserver whose descriptors are not open. Only the native launcher can tell. */
+      /** MAKEFLAGS names a jobserver whose descriptors are not open. Only the launcher for POSIX systems can tell. */
       jobserverIsClosed: JOBSERVER_IS_CLOSED,
       /** stdout is a terminal, so a tool may colour what it prints there. */
       stdoutIsTerminal: STDOUT_IS_TERMINAL,
-      /** Nobody can see in which order stdout and stderr are written. Only the native launcher tells. */
+      /** Nobody can see in which order stdout and stderr are written. Only the launcher for POSIX systems tells. */
       streamsAreSeparate: STREAMS_ARE_SEPARATE,
     },
   ),

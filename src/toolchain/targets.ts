@@ -33,9 +33,6 @@ const OTHER_SYSTEMS: Readonly<Record<string, string>> = {
   windows: 'x86_64-w64-mingw32',
 }
 
-/** The variable in which `hgbuild` passes the target to the agent. Such a command never runs locally. */
-export const TARGET_VARIABLE = 'HG_TARGET'
-
 /** The variable that names a target with no local compiler, so that each compile need not check again. */
 export const MADE_BY_PEERS = 'HG_MADE_BY_PEERS'
 

@@ -26,51 +26,46 @@ import { undo } from './undo.ts'
 // Tools that keep compiles by the compiler they call, between which and the compiler stands a name of ours. No node runs.
 
 const DIST = join(import.meta.dirname, '../../dist')
-const LAUNCHERS: readonly LauncherProgram[] = [
-  { kind: 'native', file: join(DIST, 'launcher') },
-  { kind: 'twin', command: [process.execPath, join(DIST, 'launcher.js')] },
-]
+const LAUNCHER: LauncherProgram = { file: join(DIST, 'launcher') }
 
 function missing(tool: string): string | false {
   return spawnSync(tool, ['--version']).status === 0 ? false : `${tool} is not installed`
 }
 
-for (const launcher of LAUNCHERS) {
-  suite(`behind the ${launcher.kind} launcher`, () => {
-    for (const check of ['mtime', 'content']) {
-      test(`ccache with compiler_check=${check} tells compilers apart`, { skip: missing('ccache') }, async (t) => {
-        const project = new Project(t, launcher, { CCACHE_COMPILERCHECK: check })
-        await project.tellsApart('ccache', 'cc')
-      })
-
-      test(`ccache with compiler_check=${check} under a compiler's name, too`, {
-        skip: missing('ccache'),
-      }, async (t) => {
-        const project = new Project(t, launcher, { CCACHE_COMPILERCHECK: check })
-        const found = spawnSync('which', ['ccache'], { encoding: 'utf8' }).stdout.trim()
-        mkdirSync(join(project.folder, 'masquerade'))
-        symlinkSync(found, join(project.folder, 'masquerade/cc'))
-        project.wrappers = join(project.folder, 'masquerade')
-        // Here ccache sees the real compilers, as it does without hgbuild, and needs their times to differ.
-        if (check === 'mtime') utimesSync(join(project.folder, 'other/cc'), 1, 1)
-        await project.tellsApart('cc')
-      })
-    }
-
-    test('sccache tells compilers apart', { skip: missing('sccache') }, async (t) => {
-      const project = new Project(t, launcher, await startSccache(t))
-      await project.tellsApart('sccache', 'cc')
+suite('behind the launcher', () => {
+  for (const check of ['mtime', 'content']) {
+    test(`ccache with compiler_check=${check} tells compilers apart`, { skip: missing('ccache') }, async (t) => {
+      const project = new Project(t, { CCACHE_COMPILERCHECK: check })
+      await project.tellsApart('ccache', 'cc')
     })
 
-    test('a path that was written down leads to the same compiler under another PATH', async (t) => {
-      const project = new Project(t, launcher, {})
-      const [, folder = ''] = project.prepare('other').split(delimiter)
-      for (const PATH of [project.prepare('one'), process.env['PATH'] ?? '']) {
-        assert.equal(await project.compile([`${folder}/cc`], { PATH }), await project.plainly('other'))
-      }
+    test(`ccache with compiler_check=${check} under a compiler's name, too`, {
+      skip: missing('ccache'),
+    }, async (t) => {
+      const project = new Project(t, { CCACHE_COMPILERCHECK: check })
+      const found = spawnSync('which', ['ccache'], { encoding: 'utf8' }).stdout.trim()
+      mkdirSync(join(project.folder, 'masquerade'))
+      symlinkSync(found, join(project.folder, 'masquerade/cc'))
+      project.wrappers = join(project.folder, 'masquerade')
+      // Here ccache sees the real compilers, as it does without hgbuild, and needs their times to differ.
+      if (check === 'mtime') utimesSync(join(project.folder, 'other/cc'), 1, 1)
+      await project.tellsApart('cc')
     })
+  }
+
+  test('sccache tells compilers apart', { skip: missing('sccache') }, async (t) => {
+    const project = new Project(t, await startSccache(t))
+    await project.tellsApart('sccache', 'cc')
   })
-}
+
+  test('a path that was written down leads to the same compiler under another PATH', async (t) => {
+    const project = new Project(t, {})
+    const [, folder = ''] = project.prepare('other').split(delimiter)
+    for (const PATH of [project.prepare('one'), process.env['PATH'] ?? '']) {
+      assert.equal(await project.compile([`${folder}/cc`], { PATH }), await project.plainly('other'))
+    }
+  })
+})
 
 /** Folders `one` and `other`, whose compilers of the same name, size and time make different objects of a source. */
 class Project {
@@ -79,9 +74,8 @@ class Project {
   readonly env: Readonly<Record<string, string>>
   /** Stands in PATH before the compilers. */
   wrappers = ''
-  readonly #launcher: LauncherProgram
 
-  constructor(t: TestContext, launcher: LauncherProgram, env: Readonly<Record<string, string>>) {
+  constructor(t: TestContext, env: Readonly<Record<string, string>>) {
     this.folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-apart-')))
     undo(t, () => rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 }))
     this.cwd = this.folder
@@ -92,7 +86,6 @@ class Project {
       CCACHE_DIR: inside('ccache'),
       ...env,
     }
-    this.#launcher = launcher
     writeFileSync(inside('a.c'), 'int a;\n')
     for (const [name, option] of Object.entries({ one: '-g1', other: '-g3' })) {
       mkdirSync(inside(name))
@@ -123,7 +116,7 @@ class Project {
     const components = { clock: systemClock, random: systemRandom }
     const compilers = new CompilersFolder(components, {
       stateDirectory: join(this.folder, 'home'),
-      launcher: this.#launcher,
+      launcher: LAUNCHER,
     })
     return compilers.prepare(this.pathOf(name))
   }

@@ -12,25 +12,12 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { buildSync } from 'esbuild'
 import { type AgentSide, type FakeAgent, fakeAgent } from './launcher-fake-agent.ts'
 import { SILENCE_MS } from './launcher-patience.ts'
 
 const SOURCES = join(import.meta.dirname, '../../src/launcher/{,records/}*.c')
-/** The JavaScript launcher, bundled as when installed. It starts several times more slowly from source. */
-const TWIN = join(mkdtempSync(join(tmpdir(), 'hg-launcher-twin-')), 'twin.mjs')
-buildSync({
-  entryPoints: [join(import.meta.dirname, 'launcher-impatient-twin.ts')],
-  bundle: true,
-  platform: 'node',
-  format: 'esm',
-  outfile: TWIN,
-})
-process.once('exit', () => rmSync(dirname(TWIN), { recursive: true }))
-
-export type LauncherKind = 'native' | 'twin'
 
 /** Builds the native launcher with this compiler, with warnings as errors. */
 export async function buildLauncher(compiler: string, output: string, ...more: readonly string[]): Promise<void> {
@@ -55,7 +42,6 @@ export interface Finished {
 
 /** A directory with a launcher in front of a fake compiler, and a fake agent. */
 export class LauncherBench {
-  readonly kind: LauncherKind
   /** Working directory of calls. */
   readonly work: string
   /** Holds the launcher as `gcc`. */
@@ -67,8 +53,7 @@ export class LauncherBench {
   readonly #native: string
   #agent: FakeAgent | undefined
 
-  constructor(kind: LauncherKind, native: string) {
-    this.kind = kind
+  constructor(native: string) {
     this.#native = native
     this.#folder = mkdtempSync(join(tmpdir(), 'hg-launcher-'))
     const inside = (name: string) => {
@@ -85,8 +70,7 @@ export class LauncherBench {
 
   /** Puts a launcher at `path`. */
   mask(path: string): void {
-    if (this.kind === 'native') symlinkSync(this.#native, path)
-    else this.program(path, `exec '${process.execPath}' '${TWIN}' --as "$0" "$@"`)
+    symlinkSync(this.#native, path)
   }
 
   /** Puts a shell script at `path`. */
@@ -97,7 +81,6 @@ export class LauncherBench {
 
   /** The command that runs this launcher as `hgbuild`. */
   get hgbuild(): readonly string[] {
-    if (this.kind === 'twin') return [process.execPath, TWIN]
     const path = join(this.masks, 'hgbuild')
     rmSync(path, { force: true })
     symlinkSync(this.#native, path)

@@ -6,7 +6,7 @@ import test, { after, before } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import { eventually } from '../lab/eventually.ts'
 import { SILENCE_MS } from './launcher-patience.ts'
-import { buildLauncher, type Finished, LauncherBench, type LauncherKind } from './launcher-rig.ts'
+import { buildLauncher, type Finished, LauncherBench } from './launcher-rig.ts'
 
 // Without a node, launchers limit concurrent compilers to the machine's capacity, but none waits forever.
 
@@ -25,21 +25,15 @@ const HELD_GCC = `
 echo $$ >> begun
 while [ -e begun ] && [ ! -e go ]; do sleep 0.02; done`
 
-function scenario(
-  name: string,
-  play: (bench: LauncherBench) => Promise<void>,
-  kinds: readonly LauncherKind[] = ['native', 'twin'],
-) {
-  for (const kind of kinds) {
-    test(`${kind}: ${name}`, async () => {
-      const bench = new LauncherBench(kind, native)
-      try {
-        await play(bench)
-      } finally {
-        await bench.close()
-      }
-    })
-  }
+function scenario(name: string, play: (bench: LauncherBench) => Promise<void>) {
+  test(name, async () => {
+    const bench = new LauncherBench(native)
+    try {
+      await play(bench)
+    } finally {
+      await bench.close()
+    }
+  })
 }
 
 /** Starts compilers in all slots but `free`, and resolves with their processes once all are running. */
@@ -62,7 +56,7 @@ const OK: Finished = { code: 0, signal: null, stdout: '', stderr: '' }
 
 scenario('when an agent dies under many calls, they take turns on the cores', async (bench) => {
   bench.program(join(bench.real, 'gcc'), 'echo begin >> log; sleep 0.2; echo end >> log')
-  const count = bench.kind === 'native' ? 4 * SLOTS : SLOTS + 2
+  const count = 4 * SLOTS
   const waiting: (() => void)[] = []
   await bench.agent(async (agent) => {
     await agent.heard('hello')
@@ -103,19 +97,15 @@ scenario('a killed compiler frees its slot', async (bench) => {
   await release()
 })
 
-scenario(
-  'stopped compilers do not count against the slots',
-  async (bench) => {
-    const { pids, release } = await occupy(bench)
-    for (const pid of pids) process.kill(pid, 'SIGSTOP')
-    bench.program(join(bench.real, 'cc'), 'exit 0')
-    bench.mask(join(bench.masks, 'cc'))
-    assert.deepEqual(await bench.call(['cc', '-c', 'x.c']), OK)
-    for (const pid of pids) process.kill(pid, 'SIGCONT')
-    await release()
-  },
-  ['native'], // Node.js cannot find a slot's owner.
-)
+scenario('stopped compilers do not count against the slots', async (bench) => {
+  const { pids, release } = await occupy(bench)
+  for (const pid of pids) process.kill(pid, 'SIGSTOP')
+  bench.program(join(bench.real, 'cc'), 'exit 0')
+  bench.mask(join(bench.masks, 'cc'))
+  assert.deepEqual(await bench.call(['cc', '-c', 'x.c']), OK)
+  for (const pid of pids) process.kill(pid, 'SIGCONT')
+  await release()
+})
 
 scenario('queries, preprocessing and piped compiles do not wait for a slot', async (bench) => {
   const { release } = await occupy(bench)
@@ -135,31 +125,23 @@ scenario('a compiler that starts another does not wait for itself', async (bench
   await release()
 })
 
-scenario(
-  'a compiler stops waiting if the others never finish',
-  async (bench) => {
-    const { release } = await occupy(bench)
-    bench.program(join(bench.real, 'cc'), 'exit 0')
-    await buildLauncher('cc', join(bench.masks, 'cc'), '-DLOCAL_PATIENCE_MS=100')
-    assert.deepEqual(await bench.call(['cc', '-c', 'x.c']), OK)
-    await release()
-  },
-  ['native'], // A unit test covers the JavaScript launcher's timeout.
-)
+scenario('a compiler stops waiting if the others never finish', async (bench) => {
+  const { release } = await occupy(bench)
+  bench.program(join(bench.real, 'cc'), 'exit 0')
+  await buildLauncher('cc', join(bench.masks, 'cc'), '-DLOCAL_PATIENCE_MS=100')
+  assert.deepEqual(await bench.call(['cc', '-c', 'x.c']), OK)
+  await release()
+})
 
-scenario(
-  'compilers still run if the lock file cannot be created or is not private',
-  async (bench) => {
-    const { release } = await occupy(bench)
-    bench.program(join(bench.real, 'cc'), 'exit 0')
-    bench.mask(join(bench.masks, 'cc'))
-    const open = join(bench.home, 'open')
-    const own = join(open, `hybridgrid-${process.geteuid?.()}`)
-    mkdirSync(own, { recursive: true })
-    chmodSync(own, 0o777)
-    for (const TMPDIR of ['/no/such/folder', '/dev/null', open])
-      assert.deepEqual(await bench.call(['cc', '-c', 'x.c'], { TMPDIR }), OK, TMPDIR)
-    await release()
-  },
-  ['native'], // The JavaScript launcher's slots are not files.
-)
+scenario('compilers still run if the lock file cannot be created or is not private', async (bench) => {
+  const { release } = await occupy(bench)
+  bench.program(join(bench.real, 'cc'), 'exit 0')
+  bench.mask(join(bench.masks, 'cc'))
+  const open = join(bench.home, 'open')
+  const own = join(open, `hybridgrid-${process.geteuid?.()}`)
+  mkdirSync(own, { recursive: true })
+  chmodSync(own, 0o777)
+  for (const TMPDIR of ['/no/such/folder', '/dev/null', open])
+    assert.deepEqual(await bench.call(['cc', '-c', 'x.c'], { TMPDIR }), OK, TMPDIR)
+  await release()
+})

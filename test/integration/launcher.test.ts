@@ -27,9 +27,9 @@ import { encodeToLauncher } from '../../src/protocols/launcher-codec.ts'
 import { KEEPS_RIGHTS, KEEPS_RIGHTS_IF_EMPTY, type ToLauncher } from '../../src/protocols/launcher-messages.ts'
 import { statRows } from '../unit/inputs/stat-rows.ts'
 import type { AgentSide } from './launcher-fake-agent.ts'
-import { buildLauncher, type Finished, LauncherBench, type LauncherKind } from './launcher-rig.ts'
+import { buildLauncher, type Finished, LauncherBench } from './launcher-rig.ts'
 
-// Runs the same scenarios for the native and the JavaScript launcher, each against a scripted agent.
+// Runs the launcher against a scripted agent.
 
 const folder = mkdtempSync(join(tmpdir(), 'hg-launcher-build-'))
 const native = join(folder, 'launcher')
@@ -39,27 +39,20 @@ after(() => rmSync(folder, { recursive: true, force: true }))
 const COMPILE = ['gcc', '-c', 'x.c', '-o', 'x.o']
 const COMPILED: Finished = { code: 0, signal: null, stdout: '', stderr: 'a warning of the compiler\n' }
 
-function scenario(
-  name: string,
-  play: (bench: LauncherBench) => Promise<void>,
-  kinds: readonly LauncherKind[] = ['native', 'twin'],
-  skip: string | false = false,
-) {
-  for (const kind of kinds) {
-    test(`${kind}: ${name}`, { skip }, async () => {
-      const bench = new LauncherBench(kind, native)
-      try {
-        await play(bench)
-        assert.deepEqual(
-          bench.files().filter((file) => file.startsWith('.hg-')),
-          [],
-          'no temporary file is left',
-        )
-      } finally {
-        await bench.close()
-      }
-    })
-  }
+function scenario(name: string, play: (bench: LauncherBench) => Promise<void>, skip: string | false = false) {
+  test(name, { skip }, async () => {
+    const bench = new LauncherBench(native)
+    try {
+      await play(bench)
+      assert.deepEqual(
+        bench.files().filter((file) => file.startsWith('.hg-')),
+        [],
+        'no temporary file is left',
+      )
+    } finally {
+      await bench.close()
+    }
+  })
 }
 
 const text = (words: string): Uint8Array => Buffer.from(words)
@@ -91,11 +84,11 @@ scenario('sends the compiler, working directory and arguments', async (bench) =>
     version: 4,
     stderrIsTerminal: false,
     announcesPlace: false,
-    ...(bench.kind === 'native' && { streamsAreSeparate: true }),
+    streamsAreSeparate: true,
     umask: 0o027,
     fileView: fileView(),
     cwd: bench.work,
-    tool: bench.kind === 'native' ? 'gcc' : join(bench.masks, 'gcc'),
+    tool: 'gcc',
     compiler: join(bench.real, 'gcc'),
     args: ['-c', '', 'white space.c'],
     realCwd: bench.work,
@@ -132,9 +125,7 @@ scenario('sends the real working directory, and the time zone as the C library h
     await bench.call(['sh', '-c', 'cd here && exec gcc -c x.c'], { TZ })
     const { realCwd, utcOffsetSeconds } = told.pop() ?? {}
     assert.equal(realCwd, bench.work)
-    // Node.js reads only the names of zones as the C library does.
-    const mayBeUnknown = bench.kind !== 'native' && TZ !== 'Asia/Kolkata'
-    assert.equal(utcOffsetSeconds ?? (mayBeUnknown ? offset : undefined), offset, TZ)
+    assert.equal(utcOffsetSeconds, offset, TZ)
   }
 })
 
@@ -147,8 +138,7 @@ scenario('as hgbuild it takes the compiler by name or path, and its options go t
     agent.send({ type: 'exit', code: 0 })
   })
   const real = join(bench.real, 'gcc')
-  // Only the native launcher recognizes links to itself in PATH by their inode.
-  const PATH = bench.kind === 'native' ? `${bench.masks}:${bench.real}` : bench.real
+  const PATH = `${bench.masks}:${bench.real}`
   await bench.call([...bench.hgbuild, '--no-remote', '--quiet', '--no-fallback', 'gcc', '-v'], { PATH })
   await bench.call([...bench.hgbuild, '-v', '--no-cache', real, 'x.c'], { PATH })
   await bench.call([...bench.hgbuild, join(bench.masks, 'gcc')])
@@ -157,15 +147,13 @@ scenario('as hgbuild it takes the compiler by name or path, and its options go t
     { announcesPlace: false, tool: 'gcc', compiler: real, args: ['-v'], options },
     { announcesPlace: true, tool: real, compiler: real, args: ['x.c'], options: ['HG_CACHE=off', 'HG_VERBOSE=1'] },
   ])
-  if (bench.kind === 'native') {
-    assert.deepEqual(told[2], {
-      announcesPlace: false,
-      tool: join(bench.masks, 'gcc'),
-      compiler: real,
-      args: [],
-      options: [],
-    })
-  }
+  assert.deepEqual(told[2], {
+    announcesPlace: false,
+    tool: join(bench.masks, 'gcc'),
+    compiler: real,
+    args: [],
+    options: [],
+  })
 })
 
 scenario('reports where it compiled for cc or on request, but not to scripts that read stderr', async (bench) => {
@@ -193,7 +181,7 @@ scenario('passes any other hgbuild command to Node', async (bench) => {
   const script = join(packageFolder, 'dist/hgbuild.js')
   writeFileSync(script, 'console.log(JSON.stringify(process.argv.slice(2)))')
   copyFileSync(native, join(packageFolder, 'dist/launcher'))
-  const hgbuild = bench.kind === 'native' ? [join(packageFolder, 'dist/launcher')] : bench.hgbuild
+  const hgbuild = [join(packageFolder, 'dist/launcher')]
   for (const words of [
     [],
     ['--help'],
@@ -219,7 +207,7 @@ scenario('passes --target after the compiler to Node, except for clang', async (
     await agent.heard('hello')
     agent.send({ type: 'print', stream: 'stdout', bytes: text('agent') }, { type: 'exit', code: 0 })
   })
-  const hgbuild = bench.kind === 'native' ? [join(dist, 'launcher')] : bench.hgbuild
+  const hgbuild = [join(dist, 'launcher')]
   const servedBy = async (words: string, env = {}) =>
     (await bench.call([...hgbuild, ...words.split(' ')], { PATH: bench.real, ...env })).stdout
   assert.equal(await servedBy('gcc x.c --target=arm64'), 'node')
@@ -233,7 +221,7 @@ scenario('skips all links to itself when searching PATH', async (bench) => {
   const more = join(bench.work, 'more')
   mkdirSync(more)
   bench.mask(join(more, 'gcc'))
-  const PATH = `${bench.masks}:${bench.kind === 'native' ? more : ''}::nowhere:${bench.real}:/usr/bin:/bin`
+  const PATH = `${bench.masks}:${more}::nowhere:${bench.real}:/usr/bin:/bin`
   assert.deepEqual(await bench.call(COMPILE, { PATH }), COMPILED)
   assert.deepEqual(bench.compiles(), ['-c x.c -o x.o'])
 })
@@ -249,11 +237,17 @@ scenario('called by its path, it follows the .real- link next to it', async (ben
   assert.deepEqual(bench.compiles(), ['-c x.c', '-c y.c'])
 })
 
+scenario('a call that only peers can serve fails without a node, and runs no local compiler', async (bench) => {
+  const env = { HG_TARGET: 'arm64', HG_NODE_STARTED: '1' }
+  const { code, stderr } = await bench.call([...bench.hgbuild, ...COMPILE], env)
+  assert.deepEqual([code, bench.compiles()], [1, []])
+  assert.match(stderr, /nothing was built for arm64\n/)
+})
+
 scenario('skips programs in PATH that have a .real- link, since they are wrappers', async (bench) => {
   const copies = join(bench.work, 'copies')
   mkdirSync(copies)
-  if (bench.kind === 'native') copyFileSync(native, join(copies, 'gcc'))
-  else bench.mask(join(copies, 'gcc'))
+  copyFileSync(native, join(copies, 'gcc'))
   symlinkSync(join(bench.real, 'cc'), join(copies, '.real-gcc'))
   const told: string[] = []
   await bench.agent(async (agent) => {
@@ -322,32 +316,24 @@ scenario(
   },
 )
 
-scenario(
-  'arguments that are not UTF-8 reach the compiler byte for byte',
-  async (bench) => {
-    await bench.agent(async (agent) => {
-      assert.deepEqual(await agent.heard('not-utf8'), { type: 'not-utf8' })
-      agent.die()
-    })
-    await bench.call(['sh', '-c', `gcc "$(printf 'm\\374\\n.c')" -DX='a"b$c'`])
-    assert.deepEqual(readFileSync(join(bench.work, 'compiles'), 'latin1'), 'mü\n.c -DX=a"b$c\n')
-  },
-  ['native'],
-)
+scenario('arguments that are not UTF-8 reach the compiler byte for byte', async (bench) => {
+  await bench.agent(async (agent) => {
+    assert.deepEqual(await agent.heard('not-utf8'), { type: 'not-utf8' })
+    agent.die()
+  })
+  await bench.call(['sh', '-c', `gcc "$(printf 'm\\374\\n.c')" -DX='a"b$c'`])
+  assert.deepEqual(readFileSync(join(bench.work, 'compiles'), 'latin1'), 'mü\n.c -DX=a"b$c\n')
+})
 
 // --- without an agent
 
 for (const closed of ['1>&-', '2>&-']) {
-  scenario(
-    `with a closed stream (${closed}) it runs the compiler directly`,
-    async (bench) => {
-      await bench.agent(() => assert.fail('nobody is to be asked'))
-      const { code } = await bench.call(['sh', '-c', `exec "$@" ${closed}`, 'sh', ...COMPILE])
-      assert.equal(code, 0)
-      assert.equal(bench.compiles().length, 1)
-    },
-    ['native'],
-  )
+  scenario(`with a closed stream (${closed}) it runs the compiler directly`, async (bench) => {
+    await bench.agent(() => assert.fail('nobody is to be asked'))
+    const { code } = await bench.call(['sh', '-c', `exec "$@" ${closed}`, 'sh', ...COMPILE])
+    assert.equal(code, 0)
+    assert.equal(bench.compiles().length, 1)
+  })
 }
 
 scenario('without an agent it runs the compiler', async (bench) => {
@@ -409,7 +395,7 @@ scenario('runs a child and reports its output and exit status', async (bench) =>
   await bench.agent(async (agent) => {
     agent.send(shell(7, 'echo out $ADDED $(printenv HOME || echo none) $MARK; echo err >&2; exit 3'))
     const { userMicros, systemMicros, maxRssKib, ...rest } = await agent.ended(7)
-    if (bench.kind === 'native') assert.ok(userMicros + systemMicros > 0 && maxRssKib > 100)
+    assert.ok(userMicros + systemMicros > 0 && maxRssKib > 100)
     ended = rest
     agent.send({ type: 'exit', code: 4 })
   })
@@ -443,26 +429,22 @@ scenario('reports whether paths resolve to the same files as for the agent', asy
   assert.deepEqual(told, [...answers.entries()])
 })
 
-scenario(
-  'describes files exactly as the node does',
-  async (bench) => {
-    symlinkSync(bench.real, join(bench.work, 'link'))
-    const paths = [
-      bench.real,
-      join(bench.real, 'gcc'),
-      ...['link', 'link/gcc', 'none'].map((name) => join(bench.work, name)),
-    ]
-    let rows: Uint8Array = new Uint8Array()
-    await bench.agent(async (agent) => {
-      agent.send({ type: 'stat', paths: Buffer.from(`${paths.join('\0')}\0`) })
-      rows = (await agent.heard('stats')).rows
-      agent.send({ type: 'exit', code: 0 })
-    })
-    await bench.call(COMPILE)
-    assert.deepEqual(new Float64Array(new Uint8Array(rows).buffer), statRows(systemSyncFiles(), paths))
-  },
-  ['native'],
-)
+scenario('describes files exactly as the node does', async (bench) => {
+  symlinkSync(bench.real, join(bench.work, 'link'))
+  const paths = [
+    bench.real,
+    join(bench.real, 'gcc'),
+    ...['link', 'link/gcc', 'none'].map((name) => join(bench.work, name)),
+  ]
+  let rows: Uint8Array = new Uint8Array()
+  await bench.agent(async (agent) => {
+    agent.send({ type: 'stat', paths: Buffer.from(`${paths.join('\0')}\0`) })
+    rows = (await agent.heard('stats')).rows
+    agent.send({ type: 'exit', code: 0 })
+  })
+  await bench.call(COMPILE)
+  assert.deepEqual(new Float64Array(new Uint8Array(rows).buffer), statRows(systemSyncFiles(), paths))
+})
 
 scenario('forwards all of the large output of several concurrent children', async (bench) => {
   await bench.agent(async (agent) => {
@@ -611,7 +593,6 @@ scenario(
     assert.deepEqual(await bench.call(COMPILE), COMPILED)
     assert.equal(readFileSync(join(bench.work, 'old.d'), 'utf8'), 'old')
   },
-  ['native', 'twin'],
   process.getuid?.() === 0 ? false : 'only root can give a file to another user',
 )
 
@@ -664,23 +645,19 @@ scenario('a committed file is there for the next run, and a temporary one is gon
   assert.deepEqual(bench.files(), ['program'])
 })
 
-scenario(
-  'a committed file stays in place until its next version replaces it',
-  async (bench) => {
-    await bench.agent(async (agent) => {
-      agent.send(...file('x.d', 'early'), { type: 'commit' }, ...file('x.d', 'final'))
-      // The rename now fails, which shows what a reader would find just before it.
-      agent.send(shell(1, 'rm .hg-*.tmp'))
-      await agent.ended(1)
-      agent.send({ type: 'exit', code: 0 })
-      await agent.heard('failed')
-      agent.send({ type: 'exit', code: 3 })
-    })
-    assert.equal((await bench.call(COMPILE)).code, 3)
-    assert.equal(readFileSync(join(bench.work, 'x.d'), 'utf8'), 'early')
-  },
-  ['native'],
-)
+scenario('a committed file stays in place until its next version replaces it', async (bench) => {
+  await bench.agent(async (agent) => {
+    agent.send(...file('x.d', 'early'), { type: 'commit' }, ...file('x.d', 'final'))
+    // The rename now fails, which shows what a reader would find just before it.
+    agent.send(shell(1, 'rm .hg-*.tmp'))
+    await agent.ended(1)
+    agent.send({ type: 'exit', code: 0 })
+    await agent.heard('failed')
+    agent.send({ type: 'exit', code: 3 })
+  })
+  assert.equal((await bench.call(COMPILE)).code, 3)
+  assert.equal(readFileSync(join(bench.work, 'x.d'), 'utf8'), 'early')
+})
 
 const UNWRITABLE: readonly (readonly [name: string, path: string, errno: number, limit?: string])[] = [
   ['its folder is missing', 'missing/x.o', constants.errno.ENOENT],
@@ -862,51 +839,41 @@ scenario('programs that it runs or execs are still killed by SIGXFSZ', async (be
     assert.equal((await agent.ended(1)).signal, constants.signals.SIGXFSZ)
     agent.send({ type: 'exec', argv: ['/bin/sh', '-c', 'kill -s XFSZ $$'] })
   })
-  const { code, signal } = await bench.call(COMPILE)
-  // Node.js itself ignores this signal.
-  if (bench.kind === 'native') assert.equal(signal, 'SIGXFSZ')
-  else assert.equal(code, 128 + constants.signals.SIGXFSZ)
+  const { signal } = await bench.call(COMPILE)
+  assert.equal(signal, 'SIGXFSZ')
 })
 
 for (const signal of ['HUP', 'INT', 'TERM', 'QUIT', 'PIPE', 'XFSZ']) {
-  scenario(
-    `an ignored SIG${signal} stays ignored in the launcher, in a child and after exec`,
-    async (bench) => {
-      let call: ReturnType<LauncherBench['start']> | undefined
-      const survive = `kill -s ${signal} $$; echo survived`
-      await bench.agent(async (agent) => {
-        await agent.heard('hello')
-        call?.child.kill(`SIG${signal}` as NodeJS.Signals)
-        agent.send(shell(1, survive))
-        assert.equal((await agent.ended(1)).stdout, 'survived\n')
-        agent.send({ type: 'exec', argv: ['/bin/sh', '-c', survive] })
-      })
-      call = bench.start(['sh', '-c', `trap '' ${signal}; exec gcc -c x.c`])
-      assert.deepEqual(await call.finished, { code: 0, signal: null, stdout: 'survived\n', stderr: '' })
-    },
-    ['native'], // Node.js resets all signals before the JavaScript launcher starts.
-  )
+  scenario(`an ignored SIG${signal} stays ignored in the launcher, in a child and after exec`, async (bench) => {
+    let call: ReturnType<LauncherBench['start']> | undefined
+    const survive = `kill -s ${signal} $$; echo survived`
+    await bench.agent(async (agent) => {
+      await agent.heard('hello')
+      call?.child.kill(`SIG${signal}` as NodeJS.Signals)
+      agent.send(shell(1, survive))
+      assert.equal((await agent.ended(1)).stdout, 'survived\n')
+      agent.send({ type: 'exec', argv: ['/bin/sh', '-c', survive] })
+    })
+    call = bench.start(['sh', '-c', `trap '' ${signal}; exec gcc -c x.c`])
+    assert.deepEqual(await call.finished, { code: 0, signal: null, stdout: 'survived\n', stderr: '' })
+  })
 }
 
-scenario(
-  'Node is told which signals are ignored',
-  async (bench) => {
-    const { copyFileSync } = await import('node:fs')
-    mkdirSync(join(bench.work, 'package/dist'), { recursive: true })
-    copyFileSync(native, join(bench.work, 'package/dist/launcher'))
-    const print = 'process.stdout.write(process.env.HG_PROCESS_STATE.split(" ")[1])'
-    writeFileSync(join(bench.work, 'package/dist/hgbuild.js'), print)
-    symlinkSync(process.execPath, join(bench.real, 'node'))
-    const told = async (trap: string) =>
-      (await bench.call(['sh', '-c', `${trap} exec package/dist/launcher make`])).stdout
-    const { SIGHUP, SIGPIPE } = constants.signals
-    assert.deepEqual(
-      [await told("trap '' HUP PIPE;"), await told('')],
-      [`${2 ** (SIGHUP - 1) + 2 ** (SIGPIPE - 1)}`, '0'],
-    )
-  },
-  ['native'],
-)
+scenario('Node is told which signals are ignored', async (bench) => {
+  const { copyFileSync } = await import('node:fs')
+  mkdirSync(join(bench.work, 'package/dist'), { recursive: true })
+  copyFileSync(native, join(bench.work, 'package/dist/launcher'))
+  const print = 'process.stdout.write(process.env.HG_PROCESS_STATE.split(" ")[1])'
+  writeFileSync(join(bench.work, 'package/dist/hgbuild.js'), print)
+  symlinkSync(process.execPath, join(bench.real, 'node'))
+  const told = async (trap: string) =>
+    (await bench.call(['sh', '-c', `${trap} exec package/dist/launcher make`])).stdout
+  const { SIGHUP, SIGPIPE } = constants.signals
+  assert.deepEqual(
+    [await told("trap '' HUP PIPE;"), await told('')],
+    [`${2 ** (SIGHUP - 1) + 2 ** (SIGPIPE - 1)}`, '0'],
+  )
+})
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   scenario(`${signal} leaves no file and no child behind`, async (bench) => {

@@ -43,46 +43,44 @@ const LEFT: Readonly<Record<string, (project: Project) => void>> = {
   'no package': ({ dist }) => rmSync(dist, { recursive: true }),
 }
 
-for (const kind of ['native', 'twin'] as const) {
-  suite(`tools found under hgbuild with the ${kind} launcher`, () => {
-    for (const [way, how] of Object.entries(WAYS)) {
-      for (const [left, leave] of Object.entries(LEFT)) {
-        test(`as ${way} compile with ${left} left`, async (t) => {
-          const project = new Project(t, kind)
-          await project.run(COLLECT(how), project.prepare(), 'tools', 'gcc', 'g++', 'as', 'sh')
-          leave(project)
-          await project.compiles('gcc', join(project.folder, 'tools'))
-          await project.compiles('g++', join(project.folder, 'tools'))
-        })
-      }
+suite('tools found under hgbuild', () => {
+  for (const [way, how] of Object.entries(WAYS)) {
+    for (const [left, leave] of Object.entries(LEFT)) {
+      test(`as ${way} compile with ${left} left`, async (t) => {
+        const project = new Project(t)
+        await project.run(COLLECT(how), project.prepare(), 'tools', 'gcc', 'g++', 'as', 'sh')
+        leave(project)
+        await project.compiles('gcc', join(project.folder, 'tools'))
+        await project.compiles('g++', join(project.folder, 'tools'))
+      })
     }
+  }
 
-    test('are found again by another hgbuild, and lead to the compilers themselves', async (t) => {
-      const project = new Project(t, kind)
-      const tools = join(project.folder, 'tools')
-      await project.run(COLLECT(WAYS['symbolic links'] ?? ''), project.prepare(), 'tools', 'gcc', 'as', 'sh')
-      await project.compiles('gcc', project.prepare(tools, 'another'))
-      rmSync(project.home, { recursive: true, force: true })
-      rmSync(`${project.home}-compilers`, { recursive: true })
-      await project.run('[ ! -e tools/gcc ]', '/usr/bin:/bin') // Else this would show nothing.
-    })
-
-    test('do under another name what the compiler does under that', async (t) => {
-      const project = new Project(t, kind)
-      await project.run(
-        'mkdir tools; ln -s "$(command -v as)" "$(command -v gcc)" tools; ln -s gcc tools/cc; ln -s cc tools/x86_64-cc',
-        project.prepare(),
-      )
-      await project.compiles('cc', join(project.folder, 'tools'))
-      await project.compiles('x86_64-cc', join(project.folder, 'tools'))
-    })
+  test('are found again by another hgbuild, and lead to the compilers themselves', async (t) => {
+    const project = new Project(t)
+    const tools = join(project.folder, 'tools')
+    await project.run(COLLECT(WAYS['symbolic links'] ?? ''), project.prepare(), 'tools', 'gcc', 'as', 'sh')
+    await project.compiles('gcc', project.prepare(tools, 'another'))
+    rmSync(project.home, { recursive: true, force: true })
+    rmSync(`${project.home}-compilers`, { recursive: true })
+    await project.run('[ ! -e tools/gcc ]', '/usr/bin:/bin') // Else this would show nothing.
   })
-}
+
+  test('do under another name what the compiler does under that', async (t) => {
+    const project = new Project(t)
+    await project.run(
+      'mkdir tools; ln -s "$(command -v as)" "$(command -v gcc)" tools; ln -s gcc tools/cc; ln -s cc tools/x86_64-cc',
+      project.prepare(),
+    )
+    await project.compiles('cc', join(project.folder, 'tools'))
+    await project.compiles('x86_64-cc', join(project.folder, 'tools'))
+  })
+})
 
 test('clang goes by the name that its wrapper is linked to', {
   skip: !existsSync('/usr/bin/clang') && 'no clang',
 }, async (t) => {
-  const project = new Project(t, 'native')
+  const project = new Project(t)
   await project.run('mkdir tools; ln -s "$(command -v clang)" tools/aarch64-linux-gnu-clang', project.prepare())
   await project.run('tools/aarch64-linux-gnu-clang -c a.c -o a.o', '/usr/bin:/bin')
   const ELF_MACHINE = 18
@@ -91,7 +89,7 @@ test('clang goes by the name that its wrapper is linked to', {
 })
 
 test('a wrapper that knows nothing any more is the compiler of its name in the usual places', async (t) => {
-  const project = new Project(t, 'native')
+  const project = new Project(t)
   mkdirSync(join(project.folder, 'tools'))
   copyFileSync(join(project.dist, 'launcher'), join(project.folder, 'tools/gcc'))
   copyFileSync('/usr/bin/as', join(project.folder, 'tools/as'))
@@ -105,17 +103,14 @@ class Project {
   readonly dist: string
   readonly #launcher: LauncherProgram
 
-  constructor(t: TestContext, kind: LauncherProgram['kind']) {
+  constructor(t: TestContext) {
     this.folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-tools-')))
     undo(t, () => rmSync(this.folder, { recursive: true, force: true }))
     this.home = join(this.folder, 'home')
     this.dist = join(this.folder, 'package/dist')
     cpSync(DIST, this.dist, { recursive: true })
     writeFileSync(join(this.folder, 'a.c'), 'int a;\n')
-    this.#launcher =
-      kind === 'native'
-        ? { kind, file: join(this.dist, 'launcher') }
-        : { kind, command: [process.execPath, join(this.dist, 'launcher.js')] }
+    this.#launcher = { file: join(this.dist, 'launcher') }
   }
 
   /** The PATH of a build under `hgbuild`. */

@@ -20,7 +20,6 @@ import { machineEnvironment, type OracleMesh, startKeyedMesh } from './oracle/or
 // Chromium calls clang by a relative path, which -no-canonical-prefixes lets into all outputs.
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
-const TWIN = [process.execPath, join(import.meta.dirname, '../../dist/launcher.js')]
 const { PATH = '' } = machineEnvironment()
 const [CLANG, NINJA] = ['clang-19', 'ninja'].map((name) => findInPath(name, PATH.split(delimiter)))
 const skip = (process.platform !== 'linux' || !CLANG || !NINJA) && 'it needs Linux, clang-19 and ninja'
@@ -73,11 +72,10 @@ suite('a compiler that is called by a relative path', { skip }, () => {
     rmSync(root, { recursive: true, force: true })
   })
 
-  test('runs on a peer and is cached, also with a response file and with the JavaScript launcher', async () => {
+  test('runs on a peer and is cached, also with a response file', async () => {
     assert.equal(await compile(`${RELATIVE} @options`), 'remote worker')
     await flushCalls(mesh)
     assert.equal(await compile(`${RELATIVE} @options`), 'cache local')
-    assert.equal(await compile(`${RELATIVE} ${OPTIONS} -DTWIN`, TWIN), 'remote worker')
   })
 
   test('is caught when ninja starts it', async () => {
@@ -89,11 +87,7 @@ suite('a compiler that is called by a relative path', { skip }, () => {
   test('keeps its path in every fallback', async () => {
     assert.equal(await compile(`${RELATIVE} ${OPTIONS} -Dname=1`), 'local remote-failed')
     assert.match(await compile(`${RELATIVE} ${OPTIONS} -Xclang -fno-validate-pch -mllvm -stats=0`), /^local/)
-    for (const launcher of [[HGBUILD], TWIN])
-      assert.equal(
-        await compile(`${RELATIVE} ${OPTIONS}`, ['env', `HG_HOME=${root}/none`, ...launcher]),
-        'local no-node',
-      )
+    assert.equal(await compile(`${RELATIVE} ${OPTIONS}`, ['env', `HG_HOME=${root}/none`, HGBUILD]), 'local no-node')
   })
 
   test('shares no result with its absolute path, and follows its built-in headers', async () => {

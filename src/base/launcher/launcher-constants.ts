@@ -30,6 +30,9 @@ export const STARTING_FOLDER = 'starting'
 
 /** The recursion guard, set for everything a launcher starts: a colon-separated list of the compilers found so far. */
 export const GUARD_VARIABLE = 'HG_LAUNCHER_ACTIVE'
+/** The variable in which `hgbuild` names a target that only peers can build for. Such a call has `NO_COMPILER` as its compiler. */
+export const TARGET_VARIABLE = 'HG_TARGET'
+export const NO_COMPILER = '/hybridgrid/no-compiler'
 /** Makes the launcher on Windows exit with 0 only if its standard input is a pipe to a process of the same user. */
 export const CHECK_PIPE_OPTION = '--check-pipe-owner'
 /** Names a followed wrapper's call to the agent. */

@@ -28,7 +28,7 @@ export function whyCommandsAreNotCached(
 ): string | undefined {
   if (platform !== 'linux') return 'it works only on Linux'
   if (!hasNode) return 'the build starts without a node'
-  if (launcher?.kind !== 'native' || !catchesPaths)
+  if (launcher === undefined || !catchesPaths)
     return 'hybridgrid cannot load its preload library into make, ninja or the shell'
   if (!publishesRecords(stateDirectory))
     return 'the node does not let launchers serve hits, as with HG_LAUNCHER_HITS=off or a state directory on a network file system'

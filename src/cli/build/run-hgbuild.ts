@@ -2,13 +2,17 @@ import { type Clock, nextTurn } from '../../base/clock.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { allowsRemote, isOff, unclearRemote } from '../../base/data/switches.ts'
 import { messageOf } from '../../base/errors.ts'
-import { BUILD_ID_BYTES, IGNORE_TRACER_VARIABLE } from '../../base/launcher/launcher-constants.ts'
+import {
+  BUILD_ID_BYTES,
+  GUARD_VARIABLE,
+  IGNORE_TRACER_VARIABLE,
+  TARGET_VARIABLE,
+} from '../../base/launcher/launcher-constants.ts'
 import type { Random } from '../../base/random.ts'
 import { isTraced } from '../../base/system/traced.ts'
 import { whyInvalid } from '../../cache/remote/storage-choice.ts'
 import { markedBuildVariables } from '../../execution/privacy/marker.ts'
 import { hasLostSettings, LOST_SETTINGS } from '../../execution/privacy/sudo.ts'
-import { looksLikeCompiler } from '../../launcher/find-compiler.ts'
 import { newerDirectoryFormat } from '../../node/settings/stored-formats.ts'
 import { LIKELY_COMPILER } from '../../status/node-fit.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
@@ -18,11 +22,12 @@ import { HG_COMMANDS } from '../equivalents.ts'
 import { CommandError, EXIT, printError } from '../exit-codes.ts'
 import type { EnsuredNode } from '../nodes/ensure-node.ts'
 import { otherVersionNotice } from '../nodes/other-version.ts'
+import { nativeRemedy } from '../package-folder.ts'
 import type { Terminal } from '../terminal/terminal.ts'
 import { counted } from '../terminal/wording.ts'
 import { type RoutedBuild, routedBuild } from '../wrappers/build-environment.ts'
 import { isBazel } from '../wrappers/build-tools.ts'
-import { isCompilerName, isOneCompile } from '../wrappers/compiler-commands.ts'
+import { isCompilerName, isOneCompile, looksLikeCompiler } from '../wrappers/compiler-commands.ts'
 import type { CompilersFolder } from '../wrappers/compilers-folder.ts'
 import type { LauncherProgram } from '../wrappers/launcher-program.ts'
 import { buildBeginning, likelyCompiler } from './build-beginning.ts'
@@ -34,7 +39,7 @@ import { hgbuildHelp, parseHgbuild } from './hgbuild-options.ts'
 import { assignments, describeBuild } from './known-build.ts'
 import { withNinjaJobs } from './ninja-jobs.ts'
 import { type BuildNode, nodeForBuild } from './node-for-build.ts'
-import { type PeerCompile, requirePeerForTarget } from './peer-compile.ts'
+import { requirePeerForTarget } from './peer-for-target.ts'
 import { ProgressLine, type Screen, showsProgress } from './progress-line.ts'
 import type { CommandRun, Ending } from './run-command.ts'
 import { forTarget, type TargetedCommand, type TargetInit } from './target-option.ts'
@@ -49,8 +54,6 @@ export interface HgbuildComponents {
   readonly holdBuild: (build: string) => Promise<() => void>
   readonly terminal: Pick<Terminal, 'out' | 'err'>
   readonly compilers: CompilersFolder
-  /** Runs one compiler invocation for another platform. */
-  readonly compileAtPeers: (call: PeerCompile) => Promise<Ending>
   readonly run: (command: Omit<CommandRun, 'descriptors' | 'ignored'>) => Promise<Ending>
 }
 
@@ -164,16 +167,8 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   if (invalid !== undefined) report(`using no storage because ${invalid}`)
   const notice = node.kind === 'none' ? undefined : otherVersionNotice(node.status, init)
   if (notice !== undefined) report(notice)
-  if (call.elsewhere !== undefined && isCompilerName(call.command[0] ?? '')) {
-    const announcesPlace = announcesLocation({ ...init, env }, call.command)
-    return components.compileAtPeers({
-      ...call,
-      target: call.elsewhere,
-      env,
-      stateDirectory: init.stateDirectory,
-      announcesPlace,
-    })
-  }
+  if (call.elsewhere !== undefined && isCompilerName(call.command[0] ?? ''))
+    env = { ...env, [TARGET_VARIABLE]: call.elsewhere.name, [GUARD_VARIABLE]: undefined }
   // The launcher knows to print the place for `cc`, but not for the cross compiler that replaces it.
   if (call.typed[0] !== call.command[0] && announcesLocation({ ...init, env }, call.typed))
     env = { ...env, HG_VERBOSE: '1' }
@@ -195,7 +190,7 @@ function commandHint(typed: readonly string[]): string {
 const UNDER_TRACER = `the build runs under a tracer, such as strace or proot; ${IGNORE_TRACER_VARIABLE}=on overrides this`
 
 function whyNoNode({ launcher, env, stateDirectory }: HgbuildInit): string | undefined {
-  if (launcher === undefined) return 'the launcher is not built'
+  if (launcher === undefined) return `the launcher is not built; ${nativeRemedy}`
   if (isTraced(env)) return UNDER_TRACER
   return hasLostSettings((name) => env[name]) ? LOST_SETTINGS : newerDirectoryFormat(stateDirectory)
 }
@@ -209,7 +204,7 @@ interface PlacedInit extends HgbuildInit {
 /** Returns a function that sets up a build's wrappers. It repeats that only if the environment has changed. */
 function routing({ clock, random, compilers }: HgbuildComponents, init: HgbuildInit, words: readonly string[]) {
   const { stateDirectory, cwd } = init
-  const native = init.launcher?.kind === 'native' && process.platform !== 'win32'
+  const native = process.platform !== 'win32'
   const known = new Map<HgbuildInit['env'], RoutedBuild & { readonly build: string; readonly routedAt: number }>()
   return (env: HgbuildInit['env']) =>
     getOrInsert(known, env, () => {
@@ -259,7 +254,6 @@ async function runPlaced(
   if (looksLikeCompiler(program)) {
     // The launcher sent us to start a node; HG_NODE_STARTED keeps it from doing so again.
     const started = { ...env, HG_HOME: stateDirectory, HG_NODE_STARTED: '1' }
-    if (launcher.kind === 'twin') return run({ words: [...launcher.command, ...command], env: started })
     return run({ words: [launcher.file, ...command], env: started, calledAs: 'hgbuild' })
   }
   return runBuild(components, init, command, node, report)

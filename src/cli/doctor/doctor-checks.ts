@@ -117,9 +117,9 @@ const COMPILER_WANTED =
 
 async function checkLauncher(): Promise<Diagnosis> {
   const launcher = launcherProgram()
-  if (launcher?.kind === 'native') return ok(launcher.file)
-  const twin = launcher === undefined ? '' : ', so each compile starts Node'
-  return (launcher === undefined ? bad : warn)(`${launcherFile} is missing${twin}`, nativeRemedy)
+  return launcher === undefined
+    ? bad(`${launcherFile} is missing, so builds run without the mesh`, nativeRemedy)
+    : ok(launcher.file)
 }
 
 function ofTool({ name, run }: ToolCheck): Check {

@@ -1,15 +1,14 @@
 import { mkdtempSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Slots } from '../../base/async/slots.ts'
 import type { Clock } from '../../base/clock.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { temporaryFolder } from '../../base/files/temporary-folder.ts'
-import { BUILD_ID_BYTES } from '../../base/launcher/launcher-constants.ts'
+import { BUILD_ID_BYTES, TARGET_VARIABLE } from '../../base/launcher/launcher-constants.ts'
 import type { Random } from '../../base/random.ts'
 import type { JobStatus } from '../../status/job-listing.ts'
 import type { BuildSummary } from '../../status/snapshot.ts'
-import { MADE_BY_PEERS, TARGET_VARIABLE } from '../../toolchain/targets.ts'
+import { MADE_BY_PEERS } from '../../toolchain/targets.ts'
 import { TARGET_OPTION } from '../build/target-option.ts'
 import { programCommand } from '../package-folder.ts'
 import type { LauncherProgram } from '../wrappers/launcher-program.ts'
@@ -54,8 +53,6 @@ export interface RoutedResults {
 /** Settings of the user's shell that would change what is tested. */
 const OVERRIDDEN =
   /^HG_(?:REMOTE|PEER|COMPATIBLE|TARGET|MADE_BY_PEERS|BUILD|VERBOSE|TRACE|COMPILE_COMMANDS|NODE_STARTED)$/
-/** Without the native launcher, each compile is a Node process of 50 MB. */
-const SCRIPT_LAUNCHERS_MAX = 8
 const LOGGED_MAX_MS = 5_000
 const POLL_MS = 100
 
@@ -113,14 +110,12 @@ export class Workspace {
       ...(compatible && { HG_COMPATIBLE: 'on' }),
       ...(target !== undefined && { [TARGET_VARIABLE]: target, [MADE_BY_PEERS]: target }),
     }
-    const direct = launcher.kind === 'native' ? [launcher.file] : launcher.command
-    const hgbuild = target === undefined ? direct : [...programCommand('hgbuild'), `${TARGET_OPTION}=${target}`]
-    const slots = new Slots(launcher.kind === 'native' ? commands.length : SCRIPT_LAUNCHERS_MAX)
+    const hgbuild =
+      target === undefined ? [launcher.file] : [...programCommand('hgbuild'), `${TARGET_OPTION}=${target}`]
     let ended = 0
     const results = await Promise.all(
       commands.map(async (command) => {
-        const slot = await slots.acquire(signal)
-        const result = await this.#run([...hgbuild, ...command], cwd, env, signal).finally(slot.release)
+        const result = await this.#run([...hgbuild, ...command], cwd, env, signal)
         ended += 1
         onEnded?.(ended)
         return result

@@ -29,7 +29,7 @@ export interface RoutedBuildInit {
   /** The build's ID. */
   readonly build: string
   readonly cwd: string
-  /** Whether wrappers run without starting Node.js, which makes wrapping `nice` and `cmake` cheap. False on Windows. */
+  /** Whether `nice` and `cmake` get wrappers too. False on Windows. */
   readonly native: boolean
 }
 
@@ -184,7 +184,7 @@ function hgbuildIn(wrappedPath: string): string {
 /**
  * Whether a command may record a value such as `CC=/usr/bin/gcc` in installed files, as configure scripts do. If so,
  * the value is left alone and those compiles stay local. Build tools get the wrapper instead, and so does CMake on
- * Windows or with the Node.js launcher, where the `nice` launcher is not used.
+ * Windows, where the `nice` launcher is not used.
  */
 function recordsCompilers([program = '']: readonly string[], native: boolean): boolean {
   if (programName(program) === 'cmake') return native

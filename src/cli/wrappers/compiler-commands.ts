@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs'
 import { ifThere } from '../../base/files/if-there.ts'
-import { parseCompilerName } from '../../base/programs/compiler-name.ts'
+import { isAnyCompilerName, parseCompilerName } from '../../base/programs/compiler-name.ts'
 import { programName } from '../../base/programs/program-name.ts'
 import { isOtherTool } from '../../base/programs/tool-names.ts'
 import { COMPILER_WRAPPERS } from '../../toolchain/compiler-wrappers.ts'
@@ -8,6 +8,11 @@ import { COMPILER_WRAPPERS } from '../../toolchain/compiler-wrappers.ts'
 /** Whether a program name or path looks like a compiler. */
 export function isCompilerName(word: string, platform: NodeJS.Platform = process.platform): boolean {
   return parseCompilerName(programName(platform === 'win32' ? withLongName(word) : word, platform)) !== undefined
+}
+
+/** Whether the launcher takes this for a compiler of any language. */
+export function looksLikeCompiler(word: string): boolean {
+  return isCompilerName(word) || isAnyCompilerName(programName(word))
 }
 
 /** Expands an 8.3 name such as `CLANG_~1.EXE`, as the launcher does. */

@@ -24,12 +24,12 @@ import { isWrappedName } from './compiler-commands.ts'
 import { compilerAt, compilersToWrap } from './compilers-in-path.ts'
 import { compilersRoot, compilersRoots } from './compilers-root.ts'
 import { mirrorDataFiles } from './data-files.ts'
-import { type LauncherProgram, nodeLauncherScript } from './launcher-program.ts'
+import type { LauncherProgram } from './launcher-program.ts'
 import { linkSharedTree, ownWrappers } from './linked-trees.ts'
 import { isDirectory, linkSurroundings, shadowingSiblings, siblingsIn } from './mirror.ts'
 import { type Preload, preloadLibrary } from './preload.ts'
 import { findProgram, isProgram, pathWithout } from './programs-in-path.ts'
-import { setTime, stampOf, WrapperFiles } from './wrapper-files.ts'
+import { stampOf, WrapperFiles } from './wrapper-files.ts'
 import {
   makeOwnFolder,
   RECORD,
@@ -124,7 +124,7 @@ export class CompilersFolder {
   }
 
   get hasPreload(): boolean {
-    return this.#launcher?.kind === 'native' && this.#launcher.preload !== undefined
+    return this.#launcher?.preload !== undefined
   }
 
   /**
@@ -132,7 +132,7 @@ export class CompilersFolder {
    * in `named`. Undefined if preloading is not available.
    */
   preload(tools: readonly string[], led: string, named: readonly string[]): Preload | undefined {
-    if (this.#launcher?.kind !== 'native') return undefined
+    if (this.#launcher === undefined) return undefined
     const { file: launcher, preload: library } = this.#launcher
     if (library === undefined) return undefined
     const [folder = ''] = led.split(delimiter)
@@ -174,13 +174,13 @@ export class CompilersFolder {
     )
   }
 
-  /** Whether wrappers can be symlinks to each other. Scripts and Windows copies each know only their own compiler. */
+  /** Whether wrappers can be symlinks to each other. Windows copies each know only their own compiler. */
   #hasLinks(): boolean {
-    return this.#launcher?.kind === 'native' && process.platform !== 'win32'
+    return process.platform !== 'win32'
   }
 
   #ownFile(): string | undefined {
-    return this.#launcher?.kind === 'native' ? this.#launcher.file : undefined
+    return this.#launcher?.file
   }
 
   #open(): string {
@@ -336,14 +336,6 @@ export class CompilersFolder {
   #install(file: string, compilers: readonly string[], names: readonly string[]): void {
     const launcher = this.#launcher
     if (launcher === undefined) throw new Error('the launcher is not built')
-    if (launcher.kind === 'twin') {
-      const script = nodeLauncherScript(launcher.command, process.platform, {
-        stamp: stampOf(compilers),
-        compiler: compilers[0],
-      })
-      this.#write(process.platform === 'win32' ? `${file}.cmd` : file, script, compilers)
-      return
-    }
     if (process.platform === 'win32') {
       // A wrapper without a compiler records the launcher's path instead, and finds the package through it.
       const wrappedCompiler =
@@ -362,12 +354,11 @@ export class CompilersFolder {
     renameSync(temporary, file)
   }
 
-  #write(file: string, contents: string, compilers: readonly string[] = []): void {
+  #write(file: string, contents: string): void {
     const there = ifThere(() => (lstatSync(file).isFile() ? readFileSync(file, 'utf8') : undefined))
     if (there === contents) return
     const temporary = join(dirname(file), `.${this.#components.random.hex(6)}`)
-    writeFileSync(temporary, contents, { mode: 0o700 })
-    setTime(temporary, compilers)
+    writeFileSync(temporary, contents, { mode: 0o600 })
     renameSync(temporary, file)
   }
 }

@@ -164,7 +164,7 @@ export function stampOf(files: readonly string[]): Sha256Hex {
  * Gives a wrapper the modification time of the first entry that resolves to a real compiler. Earlier entries, such as
  * ccache, are the tools that check this time.
  */
-export function setTime(file: string, compilers: readonly string[]): void {
+function setTime(file: string, compilers: readonly string[]): void {
   const compiler = compilers.find((each) => isWrappedName(ifThere(() => realpathSync(each)) ?? '')) ?? compilers[0]
   const time = compiler === undefined ? undefined : ifThere(() => statSync(compiler).mtimeMs / 1000)
   if (time !== undefined) utimesSync(file, time, time)

@@ -80,7 +80,7 @@ struct call read_windows_call(void) {
   *args = with_long_name(typed);
   if (*args == NULL || !looks_like_compiler(*args) || names_target(args)) exec_hgbuild();
   for (char **arg = line.args + 1; arg < args; arg++) set_variable(option_variable(*arg), option_value(*arg));
-  char *compiler = expanded_compiler(find_compiler(typed));
+  char *compiler = variable(TARGET_VARIABLE) == NULL ? expanded_compiler(find_compiler(typed)) : NO_COMPILER;
   if (compiler == NULL) fatal(EXIT_NOT_FOUND, NULL, "no compiler %s", *args);
   first = (size_t)(args + 1 - line.args);
   return (struct call){*args, compiler, NULL, args + 1, true, announces_place(*args), false, false};

@@ -59,6 +59,9 @@ void exec_compiler(void) {
 
 void compile_locally(enum fallback_reason why) {
   clean_up();
+  if (strcmp(call->compiler, NO_COMPILER) == 0)
+    fatal(EXIT_FAILURE, "try again, and see `hybridgrid node logs`",
+          "lost the connection to the local node; nothing was built for %s", variable(TARGET_VARIABLE));
   if (is_off(variable("HG_FALLBACK")))
     fatal(EXIT_NO_FALLBACK, FALLBACK_MESSAGES[why].hint, "%s", FALLBACK_MESSAGES[why].error);
   if (call->announces_place && variable("HG_QUIET") == NULL) fprintf(stderr, "[local %s]\n", FALLBACK_MESSAGES[why].place);

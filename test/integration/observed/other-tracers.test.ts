@@ -70,12 +70,6 @@ suite('under another program’s tracer', { skip }, () => {
     assert.ok(sawCompiler())
   })
 
-  test('the launcher for Node.js gets no hit either', async () => {
-    const launcher = [process.execPath, join(HGBUILD, '../../dist/launcher.js')]
-    await messagesOf([...STRACE, ...launcher, ...COMPILE.split(' ')], await cachedProject())
-    assert.ok(sawCompiler())
-  })
-
   test('hgbuild says so, and starts no node that would keep the tracer from ending', async () => {
     const at = await cachedProject()
     const HG_HOME = join(root, 'unused')

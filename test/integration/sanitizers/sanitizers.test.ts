@@ -27,8 +27,8 @@ const LIBRARY_FLAGS = ['-fsanitize=undefined', '-fsanitize-undefined-trap-on-err
 
 /** Test files, each with the options that select the tests of C code. */
 const SUITES: readonly (readonly [string, ...string[]])[] = [
-  ['launcher', '--test-skip-pattern=twin'],
-  ['launcher-slots', '--test-skip-pattern=twin'],
+  ['launcher'],
+  ['launcher-slots'],
   ['known-builds'],
   ['repeats/changed-inputs'],
   ['repeats/damaged-records'],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { TARGET_VARIABLE } from '../../../src/base/launcher/launcher-constants.ts'
 import type { Announcement } from '../../../src/protocols/announcement.ts'
-import { TARGET_VARIABLE } from '../../../src/toolchain/targets.ts'
 import { SimClock } from '../../sim/clock.ts'
 import { announcementOf } from '../scheduler/peers/announcements.ts'
 import { GCC } from '../worker/worker-rig.ts'

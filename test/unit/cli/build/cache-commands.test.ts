@@ -53,7 +53,7 @@ function setup(t: TestContext): CacheCommandsInit {
   const stateDirectory = mkdtempSync(join(tmpdir(), 'hg-cache-commands-'))
   t.after(() => rmSync(stateDirectory, { recursive: true }))
   writeFileSync(join(stateDirectory, STATE_NAME), '')
-  const launcher = { kind: 'native', file: join(stateDirectory, 'launcher') } as const
+  const launcher = { file: join(stateDirectory, 'launcher') } as const
   return { stateDirectory, launcher, hasNode: true, catchesPaths: true }
 }
 

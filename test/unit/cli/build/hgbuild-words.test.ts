@@ -26,7 +26,7 @@ interface Situation {
 /** What `hgbuild` prints on stderr for a silent command, without the duration. */
 async function wordsOf(words: string, { node, stderrIsTerminal = false, env = {} }: Situation): Promise<string> {
   const home = join(scratch, node)
-  const launcher: LauncherProgram = { kind: 'native', file: join(scratch, 'launcher') }
+  const launcher: LauncherProgram = { file: join(scratch, 'launcher') }
   writeFileSync(launcher.file, '', { mode: 0o755 })
   if (node === 'runs') mkdirSync(home, { recursive: true })
   else writeFileSync(home, 'a file where the state directory should be')
@@ -45,7 +45,6 @@ async function wordsOf(words: string, { node, stderrIsTerminal = false, env = {}
       terminal: { out: assert.fail, err: (text) => said.push(text) },
       compilers: new CompilersFolder({ clock: systemClock, random: systemRandom }, { stateDirectory: home, launcher }),
       run: async () => ({ kind: 'exited', code: 0 }),
-      compileAtPeers: () => assert.fail('a compiler of this machine does it'),
     },
     {
       argv: words.split(' '),

@@ -33,7 +33,7 @@ const gcc = join(bin, 'gcc')
 function route(words: string, env: Environment = {}, home = join(scratch, 'home')) {
   const compilers = new CompilersFolder(
     { clock: systemClock, random: systemRandom },
-    { stateDirectory: home, launcher: { kind: 'native', file: launcher } },
+    { stateDirectory: home, launcher: { file: launcher } },
   )
   const init = { stateDirectory: home, build: 'b1', cwd: scratch, native: true }
   const command = { words: words.split(' '), env: { PATH: bin, ...env } }

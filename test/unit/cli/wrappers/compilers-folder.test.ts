@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
   copyFileSync,
@@ -46,7 +45,7 @@ function folder(home: string, launcher = packageLauncher(), days = 0): Compilers
   const clock = { ...systemClock, wallTime: () => systemClock.wallTime() + days * 86_400_000 }
   return new CompilersFolder(
     { clock, random: systemRandom },
-    { stateDirectory: join(scratch, home), launcher: { kind: 'native', file: launcher } },
+    { stateDirectory: join(scratch, home), launcher: { file: launcher } },
   )
 }
 
@@ -220,26 +219,6 @@ suite('the folder of compilers', () => {
     assert.equal(folder('home-h1').prepare(path), path)
   })
 
-  test('where the native launcher was not built, holds scripts that call the Node.js launcher by their own path', () => {
-    const bin = folderWith('bin-i', ['gcc'])
-    const gcc = join(bin, 'gcc')
-    const echo = twin('home-i', "it's $HOME", 'told:')
-    for (const path of [found('gcc', echo.prepare(bin)), echo.wrapper(gcc) ?? '']) {
-      const said = execFileSync(path, ['a b', '', '$x'], { encoding: 'utf8' })
-      assert.equal(said, `it's $HOME|told:|--for|${gcc}|--as|${path}|a b||$x|`)
-      assert.equal(realOf(path), gcc)
-    }
-  })
-
-  test('turns scripts into programs once the native launcher is built, and back again', () => {
-    const bin = folderWith('bin-j', ['gcc'])
-    const gcc = found('gcc', twin('home-j', 'x').prepare(bin))
-    folder('home-j').prepare(bin)
-    assert.equal(programOf(gcc), 'the launcher')
-    twin('home-j', 'x').prepare(bin)
-    assert.match(readFileSync(gcc, 'utf8'), /^#!/)
-  })
-
   test('refreshes what released versions left in the state directory: build trees hold those paths', () => {
     const old = join(scratch, 'home-k', 'compilers', 'path-01234567')
     mkdirSync(old, { recursive: true })
@@ -286,54 +265,49 @@ suite('the folder of compilers', () => {
   })
 })
 
-for (const [kind, folderOf] of [
-  ['copies of the native launcher', (home: string) => folder(home)],
-  ['scripts of its twin', (home: string) => twin(home, 'x')],
-] as const) {
-  suite(`for tools that look at compilers, ${kind}`, () => {
-    test('have the time of their compiler', () => {
-      const home = `times of ${kind}`
-      const bin = folderWith(`bin of ${home}`, ['gcc', 'clang'])
-      utimesSync(join(bin, 'clang'), 1_000_000, 1_000_000)
-      const path = folderOf(home).prepare(bin)
-      for (const name of ['gcc', 'clang']) {
-        assert.equal(statSync(found(name, path)).mtime.getTime(), statSync(join(bin, name)).mtime.getTime())
-      }
-    })
+suite('for tools that look at compilers, copies of the launcher', () => {
+  test('have the time of their compiler', () => {
+    const home = 'times'
+    const bin = folderWith(`bin of ${home}`, ['gcc', 'clang'])
+    utimesSync(join(bin, 'clang'), 1_000_000, 1_000_000)
+    const path = folder(home).prepare(bin)
+    for (const name of ['gcc', 'clang']) {
+      assert.equal(statSync(found(name, path)).mtime.getTime(), statSync(join(bin, name)).mtime.getTime())
+    }
+  })
 
-    test('differ in content where compilers do, even of the same time and size', () => {
-      const home = `contents of ${kind}`
-      const [one, other] = ['one', 'other'].map((name) => folderWith(`${name} of ${home}`, ['cc']))
-      assert.ok(one !== undefined && other !== undefined)
-      writeFileSync(join(one, 'cc'), 'gcc..')
-      writeFileSync(join(other, 'cc'), 'clang')
-      for (const bin of [one, other]) utimesSync(join(bin, 'cc'), 1, 1)
-      const looks = (path: string) => lookOf(found('cc', folderOf(home).prepare(path)))
-      const [a, b] = [looks(one), looks(other)]
-      assert.notEqual(a.digest, b.digest)
-      assert.deepEqual(looks(one), a)
-      // Behind a wrapper of the same name, which looks for the next one.
-      const wrapper = folderWith(`wrapper of ${home}`, ['ccache'])
-      symlinkSync('ccache', join(wrapper, 'cc'))
-      const [c, d] = [one, other].map((bin) => looks([wrapper, bin].join(delimiter)))
-      assert.notEqual(c?.digest, d?.digest)
-      assert.equal(c?.mtimeMs, 1000, 'it is the compiler’s time that the wrapper looks at')
-    })
+  test('differ in content where compilers do, even of the same time and size', () => {
+    const home = 'contents'
+    const [one, other] = ['one', 'other'].map((name) => folderWith(`${name} of ${home}`, ['cc']))
+    assert.ok(one !== undefined && other !== undefined)
+    writeFileSync(join(one, 'cc'), 'gcc..')
+    writeFileSync(join(other, 'cc'), 'clang')
+    for (const bin of [one, other]) utimesSync(join(bin, 'cc'), 1, 1)
+    const looks = (path: string) => lookOf(found('cc', folder(home).prepare(path)))
+    const [a, b] = [looks(one), looks(other)]
+    assert.notEqual(a.digest, b.digest)
+    assert.deepEqual(looks(one), a)
+    // Behind a wrapper of the same name, which looks for the next one.
+    const wrapper = folderWith(`wrapper of ${home}`, ['ccache'])
+    symlinkSync('ccache', join(wrapper, 'cc'))
+    const [c, d] = [one, other].map((bin) => looks([wrapper, bin].join(delimiter)))
+    assert.notEqual(c?.digest, d?.digest)
+    assert.equal(c?.mtimeMs, 1000, 'it is the compiler’s time that the wrapper looks at')
+  })
 
-    test('change with their compiler, also where only old builds look', () => {
-      const home = `upgrade of ${kind}`
-      const bin = folderWith(`bin of ${home}`, ['gcc'])
-      const paths = [found('gcc', folderOf(home).prepare(bin)), folderOf(home).wrapper(join(bin, 'gcc')) ?? '']
-      const before = paths.map(lookOf)
-      writeFileSync(join(bin, 'gcc'), 'upgraded')
-      folderOf(home).prepare(folderWith('nothing', []))
-      paths.map(lookOf).forEach((look, index) => {
-        assert.notEqual(look.digest, before[index]?.digest)
-        assert.equal(look.mtimeMs, statSync(join(bin, 'gcc')).mtime.getTime())
-      })
+  test('change with their compiler, also where only old builds look', () => {
+    const home = 'upgrade'
+    const bin = folderWith(`bin of ${home}`, ['gcc'])
+    const paths = [found('gcc', folder(home).prepare(bin)), folder(home).wrapper(join(bin, 'gcc')) ?? '']
+    const before = paths.map(lookOf)
+    writeFileSync(join(bin, 'gcc'), 'upgraded')
+    folder(home).prepare(folderWith('nothing', []))
+    paths.map(lookOf).forEach((look, index) => {
+      assert.notEqual(look.digest, before[index]?.digest)
+      assert.equal(look.mtimeMs, statSync(join(bin, 'gcc')).mtime.getTime())
     })
   })
-}
+})
 
 suite('copies of the native launcher', () => {
   test('are equal where compilers are, so that machines share what other tools keep, else not of one size', () => {
@@ -396,13 +370,4 @@ function programOf(path: string): string | undefined {
 function lookOf(path: string) {
   const { size, mtime } = statSync(path)
   return { size, mtimeMs: mtime.getTime(), digest: sha256(readFileSync(path)) }
-}
-
-/** A wrapper directory whose Node.js launcher prints its arguments. */
-function twin(home: string, ...words: readonly string[]): CompilersFolder {
-  const command = ['/usr/bin/printf', '%s|', ...words]
-  return new CompilersFolder(
-    { clock: systemClock, random: systemRandom },
-    { stateDirectory: join(scratch, home), launcher: { kind: 'twin', command } },
-  )
 }

@@ -36,7 +36,7 @@ install('kit/include/a.h')
 /** The top of the tree for a PATH, as a build makes it so many days from now. */
 function treeFor(folders: readonly string[], days = 0): string {
   const clock = { ...systemClock, wallTime: () => systemClock.wallTime() + days * 86_400_000 }
-  const init = { stateDirectory: join(scratch, 'home'), launcher: { kind: 'native', file: launcher } } as const
+  const init = { stateDirectory: join(scratch, 'home'), launcher: { file: launcher } } as const
   return new CompilersFolder({ clock, random: systemRandom }, init).prepare(folders.join(':')).split(':')[0] ?? ''
 }
 

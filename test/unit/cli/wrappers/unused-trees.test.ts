@@ -36,7 +36,7 @@ for (const name of ['cmake', 'clang']) {
     const root = join(scratch, `${name}-compilers`)
     const prepare = (...folders: readonly string[]) => {
       const components = { clock: systemClock, random: systemRandom }
-      const init = { stateDirectory: join(scratch, name), launcher: { kind: 'native', file: launcher } } as const
+      const init = { stateDirectory: join(scratch, name), launcher: { file: launcher } } as const
       return new CompilersFolder(components, init).prepare([...folders, system].join(delimiter)).split(delimiter)
     }
     const recorded = Array.from({ length: COMPLETE_TREES_MAX + 10 }, (_, at) => {
@@ -65,7 +65,7 @@ for (const name of ['cmake', 'clang']) {
 
 test('unused wrappers for absolute paths do not give the merged environments a copy of all compilers', () => {
   const root = join(scratch, 'mixed-compilers')
-  const init = { stateDirectory: join(scratch, 'mixed'), launcher: { kind: 'native', file: launcher } } as const
+  const init = { stateDirectory: join(scratch, 'mixed'), launcher: { file: launcher } } as const
   const folder = new CompilersFolder({ clock: systemClock, random: systemRandom }, init)
   const [top = ''] = ['one', 'two'].flatMap((name) => {
     const own = dirname(program(`mixed-environments/${name}/cmake`))
