@@ -31,10 +31,6 @@ export const SHIPPING_TEXTS: {
     `${lack}, and a peer’s compiler runs only in a sandbox`,
     '`hg doctor` there shows how to enable the sandbox',
   ],
-  'not-packaged': ({ lack }) => [
-    `${lack}, which is not sent because no package manager has installed it`,
-    'if its licence allows copies, start the node with `--ship-all-toolchains`',
-  ],
   unshippable: ({ lack }) => [`${lack}, which cannot be sent`, '`hg toolchains` shows why'],
   pending: ({ lack, peers }) => [`${lack} so far`, `if that lasts, \`hg toolchains\` on ${peers} shows why`],
   'does-not-fetch': ({ lack }) => [lack, 'to fetch it, a node needs a `--toolchain-size` above 0'],
@@ -43,7 +39,7 @@ export const SHIPPING_TEXTS: {
 }
 
 /** The other states follow from somebody's settings, so no build repeats them. */
-const AFTER_BUILDS: readonly GapState[] = ['fetching', 'no-sandbox', 'not-packaged', 'unshippable', 'pending']
+const AFTER_BUILDS: readonly GapState[] = ['fetching', 'no-sandbox', 'unshippable', 'pending']
 const STATES: readonly GapState[] = [...AFTER_BUILDS, 'does-not-fetch', 'not-offered', 'needs-opt-in']
 
 /** The local reasons that more workers would have avoided. */

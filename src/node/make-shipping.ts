@@ -1,12 +1,9 @@
-import { existsSync, realpathSync } from 'node:fs'
+import { realpathSync } from 'node:fs'
 import { arch, platform } from 'node:os'
 import { join } from 'node:path'
 import type { CompilerRunner } from '../action/runner.ts'
-import { memoize } from '../base/collections/memoize.ts'
-import { TOOLCHAINS_MAX } from '../base/limits/limits.ts'
 import { toolOf } from '../base/programs/tool-names.ts'
 import { TOOL_PROGRAMS } from '../base/programs/tool-programs.ts'
-import { systemMarkerFiles } from '../execution/privacy/marker.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
 import type { Mesh } from '../protocols/mesh.ts'
 import type { FileRequest } from '../protocols/toolchain-transfer.ts'
@@ -20,7 +17,6 @@ import { ToolchainFetcher } from '../shipping/toolchain-fetcher.ts'
 import { toolchainGaps } from '../shipping/toolchain-gaps.ts'
 import { ToolchainServer } from '../shipping/toolchain-server.ts'
 import { ToolchainsInUse } from '../shipping/toolchains-in-use.ts'
-import { isFromPackageManager } from '../toolchain/package-managers.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
 import type { ToolchainReference } from '../toolchain/shipping/inventory.ts'
 import { ToolchainStore } from '../toolchain/shipping/toolchain-store.ts'
@@ -61,18 +57,11 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
   const machine = { arch: arch(), os: platform() }
 
   const canShip = settings.shipToolchains && machine.os === 'linux'
-  const isPackaged = memoize(
-    (driver: string) => isFromPackageManager(systemMarkerFiles.realPath(driver), existsSync),
-    TOOLCHAINS_MAX,
-  )
   const lacksOptIn = ({ driver }: ToolchainReference): boolean => {
     const { shippingOptIn } = kindOf(driver)
     return shippingOptIn !== undefined && !(settings.shipToolchains && settings[shippingOptIn])
   }
-  // It may be a commercial one. A tool with a setting of its own needs no other.
-  const isUnpackaged = ({ driver }: ToolchainReference): boolean =>
-    !settings.shipAllToolchains && kindOf(driver).shippingOptIn === undefined && !isPackaged(driver)
-  const ships = (toolchain: ToolchainReference) => canShip && !lacksOptIn(toolchain) && !isUnpackaged(toolchain)
+  const ships = (toolchain: ToolchainReference) => canShip && !lacksOptIn(toolchain)
   const peers = trustedPeers(parts)
   const isUnshippable = ({ driver }: ToolchainReference): boolean => own?.failures.has(driver) === true
   const inUse = new ToolchainsInUse({ clock, peers, machine, ships, isUnshippable, changed })
@@ -103,7 +92,7 @@ export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping
     })
     const workers = peers.schedulable().map(({ announcement }) => announcement)
     const mayShip = settings.shipToolchains
-    return toolchainGaps(workers, { machine, installed, used, mayShip, lacksOptIn, isUnpackaged, isUnshippable })
+    return toolchainGaps(workers, { machine, installed, used, mayShip, lacksOptIn, isUnshippable })
   }
   const answers = toolchainAnswers({
     stateDirectory,

@@ -13,8 +13,6 @@ export type GapState =
   | 'not-offered'
   /** Its licence restricts copying, and the setting that allows it is off. */
   | 'needs-opt-in'
-  /** No package manager has installed it, and `ship-all-toolchains` is off. */
-  | 'not-packaged'
   | 'unshippable'
 
 export interface Gap {
@@ -31,7 +29,6 @@ export interface OwnCompilers {
   /** The setting `ship-toolchains`. */
   readonly mayShip: boolean
   readonly lacksOptIn: (compiler: AnyToolchain) => boolean
-  readonly isUnpackaged: (compiler: AnyToolchain) => boolean
   readonly isUnshippable: (compiler: AnyToolchain) => boolean
 }
 
@@ -56,12 +53,11 @@ export function toolchainGaps(peers: readonly Announcement[], own: OwnCompilers)
 function stateOf(
   peer: Announcement,
   compiler: AnyToolchain,
-  { mayShip, lacksOptIn, isUnpackaged, isUnshippable }: OwnCompilers,
+  { mayShip, lacksOptIn, isUnshippable }: OwnCompilers,
 ): GapState {
   if (!mayShip) return 'not-offered'
   if (lacksOptIn(compiler)) return 'needs-opt-in'
   if (!peer.fetchesToolchains) return peer.sandboxed ? 'does-not-fetch' : 'no-sandbox'
-  if (isUnpackaged(compiler)) return 'not-packaged'
   if (isUnshippable(compiler)) return 'unshippable'
   return peer.fetchedPercent === undefined ? 'pending' : 'fetching'
 }

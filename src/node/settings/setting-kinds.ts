@@ -117,10 +117,3 @@ function isPeerAddress(address: string): boolean {
 function plain(value: unknown): string {
   return typeof value === 'string' || typeof value === 'number' || typeof value === 'bigint' ? String(value) : ''
 }
-
-/** Derives a valid node name from a host name, without its domain. */
-export function nameFrom(hostname: string): string {
-  const [label = ''] = hostname.split('.')
-  const clean = label.replace(/[^\p{L}\p{N}_-]/gu, '-').replace(/^[-_]+/, '')
-  return clean.slice(0, NAME_MAX_LENGTH) || 'node'
-}

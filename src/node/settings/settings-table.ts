@@ -1,11 +1,10 @@
 import { CACHE_TRANSFER_MAX_MS } from '../../base/limits/cache-limits.ts'
-import { COMPILE_WALL_MAX_MS, OVERDUE_MARGIN_MS, SLOTS_MAX } from '../../base/limits/limits.ts'
+import { COMPILE_WALL_MAX_MS, NAME_MAX_LENGTH, OVERDUE_MARGIN_MS, SLOTS_MAX } from '../../base/limits/limits.ts'
 import {
   bucketUrl,
   compilerOptions,
   file,
   hostName,
-  nameFrom,
   nodeName,
   oneOf,
   onOff,
@@ -196,16 +195,6 @@ export const SETTINGS = {
     fallback: () => true,
     help: 'Do not let machines with your mesh key fetch a copy of your compiler. Its licence may forbid that.',
   }),
-  shipAllToolchains: setting({
-    flag: 'ship-all-toolchains',
-    usage: '--ship-all-toolchains',
-    shape: 'switch',
-    variable: 'HG_SHIP_ALL_TOOLCHAINS',
-    key: 'ship-all-toolchains',
-    kind: onOff,
-    fallback: () => false,
-    help: 'Let members also fetch compilers that no package manager has installed, such as those in `/opt` or `/usr/local`. Check first that their licences allow you that.',
-  }),
   shipCuda: setting({
     flag: 'ship-cuda',
     usage: '--ship-cuda',
@@ -391,6 +380,13 @@ export type Settings = {
 
 function setting<T>(described: Setting<T>): Setting<T> {
   return described
+}
+
+/** Derives a valid node name from a host name, without its domain. */
+function nameFrom(hostname: string): string {
+  const [label = ''] = hostname.split('.')
+  const clean = label.replace(/[^\p{L}\p{N}_-]/gu, '-').replace(/^[-_]+/, '')
+  return clean.slice(0, NAME_MAX_LENGTH) || 'node'
 }
 
 /** A setting's default, in Markdown. */

@@ -17,7 +17,6 @@ import {
 const GCC = 'hgbuild gcc -c a.c'
 const shipped = 'edit; hgbuild $PWD/sdk/bin/gcc -c a.c; hg why a.c; hg doctor'
 const shippedClang = (folder: string) => shipped.replace('sdk/bin/gcc', () => `${folder}/bin/clang`)
-const SHIPS = `${JOIN} --ship-all-toolchains`
 const SHIPPED = { ...OWN_MESH, gain: /a\.c was compiled on pc/ }
 const LINK = 'edit; gcc -flto -fPIC -c a.c; hgbuild gcc -flto -shared a.o; hg why "a (LTO partition 0)"'
 const FAULTY_PC = `UNDER='env NODE_OPTIONS=--import=${import.meta.resolve('../rust/faulty-disk.ts')}' start pc`
@@ -26,40 +25,35 @@ const DAMAGED_BY_WORKER = `echo 'char word[] = "RIGHT-WORD";' >> a.c`
 /** Advice about workers that lack a compiler, decline a compile, or have a fault. */
 export const WORKER_ROWS: readonly Row[] = [
   // Compilers that peers lack
-  row('shipping/not-packaged', shipped, shipped, {
-    ...SHIPPED,
-    setUp: `${OWN_GCC}; ${KEYS}; start pc; ${JOIN}`,
-    follow: `hg node stop; ${SHIPS}`,
-  }),
   row(['shipping/not-offered', 'local/no-toolchain'], shipped, shipped, {
     ...SHIPPED,
-    setUp: `${OWN_GCC}; ${KEYS}; start pc; ${SHIPS} --no-ship-toolchains`,
-    follow: `hg node stop; ${SHIPS}`,
+    setUp: `${OWN_GCC}; ${KEYS}; start pc; ${JOIN} --no-ship-toolchains`,
+    follow: `hg node stop; ${JOIN}`,
   }),
   row('shipping/does-not-fetch', shipped, shipped, {
     ...SHIPPED,
-    setUp: `${OWN_GCC}; ${KEYS}; start pc --toolchain-size 0; ${SHIPS}`,
-    follow: `on pc hg node stop; hg node stop; start pc; ${SHIPS}`,
+    setUp: `${OWN_GCC}; ${KEYS}; start pc --toolchain-size 0; ${JOIN}`,
+    follow: `on pc hg node stop; hg node stop; start pc; ${JOIN}`,
   }),
   row('shipping/no-sandbox', shipped, shipped, {
     ...SHIPPED,
-    setUp: `${OWN_GCC}; ${KEYS}; export HG_SHIP_ALL_TOOLCHAINS=on; ${TEXT_WORKER.setUp}`,
+    setUp: `${OWN_GCC}; ${KEYS}; ${TEXT_WORKER.setUp}`,
     follow: `on pc $NO_NAMESPACES hg doctor | grep -A1 'warn sandbox' | grep hint; restart pc`,
   }),
   row('shipping/pending', shipped, shipped, {
     ...SHIPPED,
-    setUp: `${OWN_GCC}; ${KEYS}; start pc --toolchain-size 1M; ${SHIPS}`,
+    setUp: `${OWN_GCC}; ${KEYS}; start pc --toolchain-size 1M; ${JOIN}`,
     follow: `until on pc hg toolchains | grep toolchain-size; do sleep 0.2; done; restart pc`,
   }),
   row('shipping/fetching', `hg peers | grep '[0-9]%' && hg doctor`, shipped, {
     ...SHIPPED,
-    setUp: `${OWN_GCC}; head -c 400M /dev/urandom >> sdk/bin/gcc; ${KEYS}; start pc; ${SHIPS}; ${MET}; ${shipped}`,
+    setUp: `${OWN_GCC}; head -c 400M /dev/urandom >> sdk/bin/gcc; ${KEYS}; start pc; ${JOIN}; ${MET}; ${shipped}`,
   }),
   // A worker's library path cannot name a directory with a dollar sign.
   row('shipping/unshippable', shippedClang("'a$b'"), shippedClang('sdk'), {
     ...SHIPPED,
     setUp: `from=/usr/lib/llvm-19; mkdir -p sdk/{bin,lib}; cp $from/bin/clang sdk/bin
-      echo $RANDOM >> sdk/bin/clang; cp $from/lib/libclang-cpp.so.* sdk/lib; mv sdk 'a$b'; ${KEYS}; start pc; ${SHIPS}`,
+      echo $RANDOM >> sdk/bin/clang; cp $from/lib/libclang-cpp.so.* sdk/lib; mv sdk 'a$b'; ${KEYS}; start pc; ${JOIN}`,
     follow: `hg toolchains | grep 'cannot have'; mv 'a$b' sdk`,
     skip: SLOW || programsMissing('clang-19'),
   }),

@@ -22,14 +22,7 @@ function peer(name: string, facts: Partial<Announcement> = {}): Announcement {
 /** The node of a client that has built with gcc. */
 function clientOf(peers: readonly Announcement[], facts: Partial<OwnCompilers> = {}): AskAgent {
   const own = { machine: announcementOf(), installed: [GCC, CLANG], used: [GCC], mayShip: true }
-  const gaps = () =>
-    toolchainGaps(peers, {
-      ...own,
-      lacksOptIn: () => false,
-      isUnpackaged: () => false,
-      isUnshippable: () => false,
-      ...facts,
-    })
+  const gaps = () => toolchainGaps(peers, { ...own, lacksOptIn: () => false, isUnshippable: () => false, ...facts })
   const unused = { stateDirectory: '', maxBytes: 0, installed: () => [], own: undefined, shipped: undefined }
   return async (name, shape) => {
     const answer = toolchainAnswers({ isAvailable: () => true, ...unused, gaps }).get(name)?.(undefined)

@@ -9,7 +9,7 @@ import { inventoryOf } from '../shipping/inventories.ts'
 
 /** What a node with these settings and this sandbox does after a build. */
 function roles(changes: Partial<NodeBasics['settings']>, sandbox = 'namespaces') {
-  const settings = { slots: 2, toolchainSize: 1, shipToolchains: true, shipAllToolchains: true, ...changes }
+  const settings = { slots: 2, toolchainSize: 1, shipToolchains: true, ...changes }
   const stops = { add: () => undefined }
   const basics = { clock: new SimClock(), log: silentLog, settings, stateDirectory: tmpdir(), stops }
   const protocols: string[] = []
@@ -31,17 +31,13 @@ function roles(changes: Partial<NodeBasics['settings']>, sandbox = 'namespaces')
 
 const offers = process.platform === 'linux'
 
-test('a node runs, serves and offers compilers', () => {
+test('by default, a node runs, serves and offers compilers', () => {
   assert.deepEqual(roles({}), { runs: true, serves: true, offers })
 })
 
 test('without a sandbox, slots or disk space, a node runs no peer’s compiler but still offers its own', () => {
   for (const each of [roles({}, 'none'), roles({ slots: 0 }), roles({ toolchainSize: 0 })])
     assert.deepEqual(each, { runs: false, serves: true, offers })
-})
-
-test('a compiler that no package manager has installed is offered only with --ship-all-toolchains', () => {
-  assert.deepEqual(roles({ shipAllToolchains: false }), { runs: true, serves: true, offers: false })
 })
 
 test('with --no-ship-toolchains, a node offers none', () => {

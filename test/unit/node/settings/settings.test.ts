@@ -36,7 +36,6 @@ suite('settings', () => {
       sharedDebugInfo: false,
       compatible: false,
       shipToolchains: true,
-      shipAllToolchains: false,
       shipCuda: false,
       toolchainSize: 2 * 1024 ** 3,
       cacheHttp: 'user',
