@@ -34,7 +34,7 @@ export function belongings({ stateDirectory, env, userHome, userId }: Belongings
     basename(path),
   )
   const all = [
-    { path: join(stateDirectory, 'mesh.key'), what: 'the mesh key' },
+    ...['mesh.key', 'auto-mesh.key'].map((name) => ({ path: join(stateDirectory, name), what: 'the mesh key' })),
     ...oursIn(stateDirectory, (name) => !env.HG_HOME || isState(name), 'settings, identity, logs, cache'),
     ...compilersRoots(stateDirectory)
       .filter((path) => ![stateDirectory, dirname(privateFolder(stateDirectory))].includes(dirname(path)))
@@ -70,7 +70,7 @@ const STATE = new Set([
   'logs',
   'machine',
   'mesh.key',
-  'private-mesh',
+  'private-mesh', // Written by versions up to 0.9.0.
   'serial-builds.json', // Written by versions up to 0.3.0.
   'service-variables.cjs',
   'service.xml',

@@ -14,7 +14,6 @@ export interface ShippingHint {
 interface Group {
   /** `pi and nas lack gcc 14.2.0`. */
   readonly lack: string
-  readonly peers: string
   readonly compilers: string
   readonly gaps: readonly ToolchainGap[]
 }
@@ -32,7 +31,7 @@ export const SHIPPING_TEXTS: {
     '`hg doctor` there shows how to enable the sandbox',
   ],
   unshippable: ({ lack }) => [`${lack}, which cannot be sent`, '`hg toolchains` shows why'],
-  pending: ({ lack, peers }) => [`${lack} so far`, `if that lasts, \`hg toolchains\` on ${peers} shows why`],
+  pending: ({ lack }) => [`${lack} so far`, 'if that lasts, `hg toolchains` there shows why'],
   'does-not-fetch': ({ lack }) => [lack, 'to fetch it, a node needs a `--toolchain-size` above 0'],
   'not-offered': ({ lack }) => [lack, 'it is not sent because of `--no-ship-toolchains`'],
   'needs-opt-in': ({ lack }) => [lack, 'NVIDIA’s programs are sent only with `--ship-cuda`'],
@@ -58,7 +57,7 @@ export function shippingHints(all: readonly ToolchainGap[]): readonly ShippingHi
     const peers = listed(gaps.map(({ peer }) => peer))
     const compilers = listed([...new Set(gaps.map(({ compiler }) => compiler))])
     const lack = `${peers} ${gaps.length === 1 ? 'lacks' : 'lack'} ${compilers}`
-    const [problem, hint] = SHIPPING_TEXTS[state]({ lack, peers, compilers, gaps })
+    const [problem, hint] = SHIPPING_TEXTS[state]({ lack, compilers, gaps })
     return { state, problem, hint }
   })
 }

@@ -13,14 +13,6 @@ export class LauncherFrames {
   }
 }
 
-/** Decodes the agent's messages from socket chunks. Throws only `LauncherProtocolError`. */
-export class AgentFrames {
-  readonly #splitter = new FrameSplitter();
-  *push(chunk: Uint8Array): Generator<ToLauncher> {
-    for (const frame of this.#splitter.push(chunk)) yield decodeToLauncher(frame)
-  }
-}
-
 /** Encodes a launcher's message as a frame. */
 export function encodeFromLauncher(message: FromLauncher): Uint8Array {
   return frame(FROM_LAUNCHER[message.type], message)

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { sha256 } from '../../src/base/data/digest.ts'
 import type { JobStatus } from '../../src/status/job-listing.ts'
-import { startKeyedMesh, startMeshWithWorkerIn, startOracleMesh } from '../integration/oracle/oracle-mesh.ts'
+import { startMeshWithWorkerIn, startOracleMesh } from '../integration/oracle/oracle-mesh.ts'
 import { toolchainCopy } from '../integration/rust/installations.ts'
 import { RUST_PATH, Workspace } from '../integration/rust/workspace.ts'
 import { copyTree } from '../lan/builds/debian-source.ts'
@@ -49,7 +49,7 @@ try {
 
 /** Each program has its own copies of its crates, so none gets hits from an earlier one. */
 function startMesh() {
-  if (!values.colleague) return values.worker ? startKeyedMesh() : startOracleMesh('alone')
+  if (!values.colleague) return values.worker ? startOracleMesh('trees') : startOracleMesh('alone')
   const sysroot = execFileSync('rustc', ['--print=sysroot'], {
     env: { ...process.env, PATH: RUST_PATH },
     encoding: 'utf8',

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { runCommand } from '../lab/command.ts'
 import { flushCalls } from '../lab/nodes.ts'
-import { machineEnvironment, type OracleMesh, startKeyedMesh } from './oracle/oracle-mesh.ts'
+import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
 
@@ -33,7 +33,7 @@ suite('what only the launcher knows', { skip: process.platform !== 'linux' && 'i
     writeFileSync(join(cwd, 'include/a.h'), 'int a = 1;\n')
     writeFileSync(join(cwd, 'a.c'), '#include <a.h>\n')
     writeFileSync(join(cwd, 'date.c'), 'const char built[] = __DATE__;\n')
-    mesh = await startKeyedMesh()
+    mesh = await startOracleMesh('trees')
   })
 
   after(async () => {

@@ -54,7 +54,9 @@ test('a sudo that keeps HOME opens no wider mesh than the user has', { skip }, a
     ['node', 'start', '--detach'],
   ])
     await run(...USER, 'env', 'HG_MESH_KEY=own.key', HG, ...words)
-  assert.match(await run(...sudo, ...BUILD), /compiling locally .* last ran with a mesh key/)
+  assert.match(await run(...sudo, ...BUILD), /: 1 compile: /)
+  const status = JSON.parse(await run(...sudo, HG, 'node', 'status', '--json'))
+  assert.equal(status.port, 0, 'without the user’s key, the node of root stays off the network')
   await run(...USER, 'sh', '-c', 'echo damaged > .local/state/hybridgrid/distrusted-peers.cbor')
   assert.match(
     await run(...sudo, 'HG_MESH_KEY=own.key', ...BUILD),

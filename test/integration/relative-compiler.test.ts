@@ -15,7 +15,7 @@ import { after, before, suite, test } from 'node:test'
 import { findInPath } from '../../src/toolchain/toolchain-driver.ts'
 import { runCommand } from '../lab/command.ts'
 import { flushCalls, toolchainsFetched } from '../lab/nodes.ts'
-import { machineEnvironment, type OracleMesh, startKeyedMesh } from './oracle/oracle-mesh.ts'
+import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 // Chromium calls clang by a relative path, which -no-canonical-prefixes lets into all outputs.
 
@@ -62,7 +62,7 @@ suite('a compiler that is called by a relative path', { skip }, () => {
     mkdirSync(join(root, 'llvm/bin'))
     copyFileSync(realpathSync(CLANG ?? ''), join(root, 'llvm/bin/clang'))
     symlinkSync('clang', join(root, 'llvm/bin/clang++'))
-    mesh = await startKeyedMesh()
+    mesh = await startOracleMesh('trees')
     await compile(`${RELATIVE} ${OPTIONS}`, [HGBUILD, '--no-cache'])
     await toolchainsFetched(mesh)
   })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
-import { chownSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { chownSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { isToolchainListing } from '../../src/status/toolchain-listing.ts'
@@ -32,7 +32,6 @@ const missing = labMissing() || debianMachinesMissing() || debianSourceMissing()
 suite('a client with Debian 13, and a worker without any compiler', { skip: missing, timeout: RUN_MAX_MS }, () => {
   let lab: Lab
   let desk: DebianHost
-  let nodes: readonly Running[] = []
 
   /** Runs `hg` as an ordinary user on the worker. */
   const onWorker = (...args: readonly string[]): Running => {
@@ -42,15 +41,9 @@ suite('a client with Debian 13, and a worker without any compiler', { skip: miss
     const env = { HOME: host.home, PATH: `${join(program, 'node_modules/.bin')}:/usr/sbin:/usr/bin:/sbin:/bin` }
     return host.spawn(command, { env, timeoutMs: RUN_MAX_MS })
   }
-  const stopNodes = async () => {
-    for (const node of nodes) node.kill('SIGTERM')
-    await Promise.all(nodes.map(({ ended }) => ended))
-  }
   const startNodes = async () => {
-    nodes = [
-      desk.startNode('desk', '--slots', '0', ...UNDISTURBED),
-      onWorker('node', 'start', '--name', 'bare', '--slots', SLOTS),
-    ]
+    desk.startNode('desk', '--slots', '0', ...UNDISTURBED)
+    onWorker('node', 'start', '--name', 'bare', '--slots', SLOTS)
     const home = join(desk.folder, 'state')
     await nodesReady(home, lab.host(2).home)
     return eventually('the client sees the worker’s slots', WAIT_MS, async () =>
@@ -74,15 +67,7 @@ suite('a client with Debian 13, and a worker without any compiler', { skip: miss
   })
   after(() => lab.destroy())
 
-  test('without a key nothing is fetched, and the summary says what an invitation would gain', async () => {
-    assert.deepEqual((await startNodes()).toolchains, [])
-    const { stderr } = await desk.run('hgbuild --no-cache make CC=gcc')
-    assert.match(stderr, /^hybridgrid: bare lacks gcc 14\.\S+; .* run `hg mesh invite`$/m)
-    assert(!existsSync(join(lab.host(2).home, 'shipped-toolchains')))
-  })
-
-  test('with a key, ninja’s -j would count the worker before it has a compiler', async () => {
-    await stopNodes()
+  test('ninja’s -j would count the worker before it has a compiler', async () => {
     const key = randomBytes(32).toString('hex')
     for (const home of [join(desk.folder, 'state'), lab.host(2).home])
       writeFileSync(join(home, 'mesh.key'), key, { mode: 0o600 })

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { ComparedProject } from '../integration/observed/compared-project.ts'
-import { startKeyedMesh } from '../integration/oracle/oracle-mesh.ts'
+import { startOracleMesh } from '../integration/oracle/oracle-mesh.ts'
 import { SimRandom } from '../sim/random.ts'
 import { type Candidate, NAMED_FILE, unlistedOptions } from './unlisted-options.ts'
 
@@ -31,7 +31,7 @@ const candidates = (positionals.length > 0 ? positionals : ['gcc', 'clang-19'])
   .sort((a, b) => a.rank - b.rank)
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-options-')))
-const mesh = await startKeyedMesh()
+const mesh = await startOracleMesh('trees')
 const rows: Awaited<ReturnType<typeof examine>>[] = []
 try {
   for (const candidate of candidates) {

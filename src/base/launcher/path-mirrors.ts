@@ -1,6 +1,6 @@
 import { posix, win32 } from 'node:path'
 
-export interface PathContext {
+interface PathContext {
   readonly platform: NodeJS.Platform
   /** The base of relative entries. */
   readonly cwd: string
@@ -34,7 +34,7 @@ export function pathWithoutMirrors(
  * their name. The sign of that is another mirror of the same tree that still precedes its directory. A PATH that a build
  * has made from a wrapper's location has no such pair.
  */
-export function isRemovedMirror(mirror: string, path: string, context: PathContext): boolean {
+function isRemovedMirror(mirror: string, path: string, context: PathContext): boolean {
   const entries = path.split(context.platform === 'win32' ? win32.delimiter : posix.delimiter)
   const real = mirroredDirectory(mirror, context.platform)
   if (real === undefined || isListed(real, entries, context) || !isListed(mirror, entries, context)) return false

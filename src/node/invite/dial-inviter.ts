@@ -4,15 +4,11 @@ import type { Clock } from '../../base/clock.ts'
 import { minorRelease } from '../../base/data/versions.ts'
 import { errnoOf, messageOf } from '../../base/errors.ts'
 import { EXCHANGE_MAX_MS, type JoinRequest, type Redemption, readBytes, redeem } from './exchange.ts'
+import type { InviterAddress } from './inviter-address.ts'
 
 /** Negotiated in place of Noise, so that an invitation needs only the mesh port, which firewalls already let through. */
 export function inviteProtocol(version: string): string {
   return `/hybridgrid/invite/${minorRelease(version)}`
-}
-
-export interface InviterAddress {
-  readonly host: string
-  readonly port: number
 }
 
 /** `absent` means that something listens at the address, but no node of this version. */

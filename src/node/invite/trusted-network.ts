@@ -4,8 +4,8 @@ import { amount, fields, flag, type Shaped, word } from '../../base/data/shape.t
 import { isName } from '../../protocols/announced-text.ts'
 import type { SharedKey } from '../settings/key-location.ts'
 import { isHexKey } from '../settings/mesh-key.ts'
-import type { InviterAddress } from './dial-inviter.ts'
 import { INVITATION_VALID_MS, stopwatch } from './invitations.ts'
+import type { InviterAddress } from './inviter-address.ts'
 
 /**
  * Whose key wins when two machines meet, the strongest first. An `established` mesh never changes its key. A `forming` one

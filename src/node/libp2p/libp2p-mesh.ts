@@ -14,7 +14,7 @@ import type { Signatures } from '../../cache/mesh/signatures.ts'
 import type { Mesh, MeshListener, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import type { FoundBy } from '../../status/snapshot.ts'
 import type { UnreachedPeer } from '../../status/unreached.ts'
-import type { InviterAddress } from '../invite/dial-inviter.ts'
+import type { InviterAddress } from '../invite/inviter-address.ts'
 import { type DiscoveryState, logDiscoveryFault } from './discovery.ts'
 import {
   announcedAddresses,

@@ -8,7 +8,7 @@ import { ADDRESSES_PER_PEER_MAX, LOOK_FOR_PEERS_MS } from '../../base/limits/lim
 import type { Logger } from '../../base/log.ts'
 import type { Random } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { InviterAddress } from '../invite/dial-inviter.ts'
+import type { InviterAddress } from '../invite/inviter-address.ts'
 import { hostOf } from './discovery-addresses.ts'
 import type { Dialer } from './discovery-dialer.ts'
 import { MdnsDiscovery } from './discovery-mdns.ts'

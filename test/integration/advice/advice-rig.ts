@@ -16,7 +16,7 @@ import { FUNCTIONS, type Row } from './row.ts'
 
 const SETTLES_MS = 12_000
 
-/** Two nodes without a mesh key. `desk` has no slots, so it sends whatever can be sent to `pc`. */
+/** Two nodes. `desk` has no slots, so it sends whatever can be sent to `pc`. */
 export class AdviceRig {
   readonly #folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-advice-')))
   readonly #nodes: LoopbackNode[] = []

@@ -10,7 +10,7 @@ import { mustRun } from '../../lab/command.ts'
 import { askNode, flushNodes } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
-import { type OracleMesh, startKeyedMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
+import { type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
 import { ComparedProject, HGBUILD } from './compared-project.ts'
 
 const skip =
@@ -185,7 +185,7 @@ suite('without a worker, a compile with an unlisted option', { skip }, () => {
 suite('with a worker, a compile with an unlisted option', { skip }, () => {
   let mesh: OracleMesh
   before(async () => {
-    mesh = await startKeyedMesh()
+    mesh = await startOracleMesh('trees')
   })
   after(() => mesh.stop())
   const project = (files = {}) => new ComparedProject(root, mesh, { ...FILES, ...files })

@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto'
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -38,36 +37,24 @@ export type Way = 'trees' | 'text' | 'alone'
 
 /** Starts both nodes and waits until the client knows which compilers there are. */
 export function startOracleMesh(way: Way, ...clientOptions: readonly string[]): Promise<OracleMesh> {
-  return startMesh(way, IS_SHIPPED, clientOptions)
+  return startMesh(way, clientOptions)
 }
 
-/** With a mesh key, the worker fetches the toolchains that it does not find. */
-export function startKeyedMesh(): Promise<OracleMesh> {
-  return startMesh('trees', true, [])
-}
-
-/** Without a key, and with a worker whose user has another home directory. */
+/** With a worker whose user has another home directory. */
 export function startMeshWithWorkerIn(HOME: string): Promise<OracleMesh> {
-  return startMesh('trees', false, [], { HOME })
+  return startMesh('trees', [], { HOME })
 }
 
-async function startMesh(
-  way: Way,
-  hasKey: boolean,
-  clientOptions: readonly string[],
-  workerEnv = {},
-): Promise<OracleMesh> {
+async function startMesh(way: Way, clientOptions: readonly string[], workerEnv = {}): Promise<OracleMesh> {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-oracle-mesh-')))
   const nodes: Running[] = []
   const homes: string[] = []
-  const key = randomBytes(32).toString('hex')
   const start = (name: string, ...options: readonly string[]): string => {
     const home = join(folder, name)
     mkdirSync(home)
     bringKnownCompilers(home)
     makeMember(home)
     homes.push(home)
-    if (hasKey) writeFileSync(join(home, 'mesh.key'), key, { mode: 0o600 })
     nodes.push(
       startCommand(
         [

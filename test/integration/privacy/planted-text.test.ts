@@ -129,12 +129,11 @@ test('no text of a private input reaches a peer, a bucket or an export', { skip 
   await stopLoopbackNodes([client])
   await run(first, `hg node start --detach --slots 0 --peer 127.0.0.1:${worker.status.port}`)
   await nodesReady(client, worker)
-  let messages = await run(first, 'hgbuild cargo check')
+  await run(first, 'hgbuild cargo check')
   await toolchainsFetched(client)
   await run(open, 'hgbuild --no-fallback sh -e archives.sh')
   for (const project of [secret, open])
-    messages += await run(project, 'hgbuild cargo build && cd inner && hgbuild make -C .. outside.o')
-  assert.equal(messages.match(/can run code here/g)?.length, 1, 'a mesh without a key is pointed out once')
+    await run(project, 'hgbuild cargo build && cd inner && hgbuild make -C .. outside.o')
   await run(first, 'hg cache flush && hg cache export exported')
 
   const receivers = {

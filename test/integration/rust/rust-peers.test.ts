@@ -7,7 +7,7 @@ import { systemClock } from '../../../src/base/clock.ts'
 import { agentOf } from '../../../src/cli/agent-client.ts'
 import { isNodeStatus } from '../../../src/status/snapshot.ts'
 import { flushNodes } from '../../lab/nodes.ts'
-import { type OracleMesh, startKeyedMesh } from '../oracle/oracle-mesh.ts'
+import { type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
 import { filesBelow, plantedIn } from '../privacy/planted-text.ts'
 import { SLOW, skip, Workspace } from './workspace.ts'
 
@@ -24,7 +24,7 @@ const ON_PEER = 'hgbuild --no-fallback'
 
 suite('Rust on a worker that does not know the toolchain', { skip }, () => {
   before(async () => {
-    mesh = await startKeyedMesh()
+    mesh = await startOracleMesh('trees')
     await workspace().untilPeerCompiles()
   })
 

@@ -35,7 +35,7 @@ test('the summary names the peers that lack a compiler', async () => {
   const others = [peer('pc', { arch: 'x64' }), peer('twin', { toolchains: [GCC] }), peer('busy', { slots: 0 })]
   const ask = clientOf([peer('pi'), peer('nas'), ...others])
   assert.deepEqual(await shippingLines(ask, MISSING), [
-    'pi and nas lack gcc 14.2.0 so far; if that lasts, `hg toolchains` on pi and nas shows why',
+    'pi and nas lack gcc 14.2.0 so far; if that lasts, `hg toolchains` there shows why',
   ])
   assert.deepEqual(await shippingLines(ask, { 'configure-test': 9 }), [], 'more workers would not have helped')
 })

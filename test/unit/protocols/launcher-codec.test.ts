@@ -4,7 +4,6 @@ import { withOwnView } from '../../../src/agent/socket-launcher.ts'
 import { sha256 } from '../../../src/base/data/digest.ts'
 import { LAUNCHER_FRAME_MAX_BYTES } from '../../../src/base/limits/limits.ts'
 import {
-  AgentFrames,
   decodeFromLauncher,
   decodeToLauncher,
   encodeDataHead,
@@ -81,7 +80,7 @@ for (const message of FROM_LAUNCHER) {
 
 for (const message of TO_LAUNCHER) {
   test(`the command ${message.type} round-trips`, () => {
-    const frames = [...new AgentFrames().push(encodeToLauncher(message))]
+    const frames = [...new FrameSplitter().push(encodeToLauncher(message))].map(decodeToLauncher)
     assert.deepEqual(frames.map(plain), [plain(message)])
   })
 }
@@ -89,9 +88,10 @@ for (const message of TO_LAUNCHER) {
 test('frames are found wherever the socket cuts them', () => {
   const bytes = Buffer.concat(TO_LAUNCHER.map(encodeToLauncher))
   for (let size = 1; size <= bytes.length; size += size < 40 ? 1 : 37) {
-    const frames = new AgentFrames()
+    const frames = new FrameSplitter()
     const heard: ToLauncher[] = []
-    for (let at = 0; at < bytes.length; at += size) heard.push(...frames.push(bytes.subarray(at, at + size)))
+    for (let at = 0; at < bytes.length; at += size)
+      heard.push(...[...frames.push(bytes.subarray(at, at + size))].map(decodeToLauncher))
     assert.deepEqual(heard.map(plain), TO_LAUNCHER.map(plain), `cut into pieces of ${size}`)
   }
 })
@@ -99,7 +99,7 @@ test('frames are found wherever the socket cuts them', () => {
 test('contents that lie in one chunk are not copied', () => {
   const contents = Buffer.from('contents of a file')
   const chunk = Buffer.concat([encodeDataHead(contents.length), contents])
-  const [heard] = new AgentFrames().push(chunk)
+  const [heard] = [...new FrameSplitter().push(chunk)].map(decodeToLauncher)
   assert.ok(heard?.type === 'data')
   assert.equal(heard.bytes.buffer, chunk.buffer)
   assert.deepEqual(Buffer.from(heard.bytes), contents)
