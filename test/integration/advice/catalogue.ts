@@ -79,7 +79,7 @@ const TABLES: Table<Table<string | undefined>> = {
   discovery: mapped(DISCOVERY_FAULTS, ({ hint }) => hint),
   unreached: mapped(EXPLANATIONS, (explain) => explain(ANYTHING, PEER, SELF).hint.replace(`${PEER.port}`, ANYTHING)),
   shipping: mapped(SHIPPING_TEXTS, (texts) =>
-    texts({ lack: ANYTHING, peers: ANYTHING, compilers: ANYTHING, gaps: [] })[1].replace('0 slots', ANYTHING),
+    texts({ lack: ANYTHING, compilers: ANYTHING, gaps: [] })[1].replace('0 slots', ANYTHING),
   ),
   storage: {
     ...mapped({ ...STORAGE_PROBLEMS, 'no-uploads': NO_UPLOADS, 'no-downloads': NO_DOWNLOADS }, ([, hint]) => hint),
