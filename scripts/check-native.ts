@@ -19,9 +19,9 @@ const COMPILERS: readonly (readonly [NodeJS.Platform, string, ...string[]])[] = 
   ['darwin', zigHere() ?? 'zig', 'cc', '-target', 'aarch64-macos'],
 ]
 
-/** The sources that are not part of the package. Those of the tests are for Linux, except one. */
+/** The sources that are not part of the package. Those of the tests are for Linux, except those that run under Wine. */
 const OTHER_SOURCES = ['examples/*/src/*.c', ...(process.platform === 'linux' ? ['test/**/*.c'] : [])]
-const FOR_WINE = ['test/lab/pc/clang.c']
+const FOR_WINE = ['test/lab/pc/clang.c', 'test/integration/windows/*.c']
 const OTHER_FLAGS = [
   '-c',
   '-std=gnu11',

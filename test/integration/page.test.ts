@@ -211,7 +211,12 @@ suite('the page of a mesh', { skip: existsSync(CHROMIUM) ? false : 'there is no 
   test('opens on a Mac by the printed link, then also without it, and shows others only the machines', async (t) => {
     assert.ok(browser)
     const hg = join(copyPackage(join(folder, 'mac'), join(ROOT, 'test/lab/mac/darwin.js')), 'bin/hg')
-    const env = { PATH: process.env['PATH'] ?? '', HG_HOME: join(folder, 'mac-state'), HG_MDNS: 'off', HG_HTTP_PORT: '0' }
+    const env = {
+      PATH: process.env['PATH'] ?? '',
+      HG_HOME: join(folder, 'mac-state'),
+      HG_MDNS: 'off',
+      HG_HTTP_PORT: '0',
+    }
     t.after(() => runCommand([hg, 'node', 'stop'], { env }))
     const { stderr } = await runCommand([hg, 'node', 'start', '--detach', '--name', 'mac', '--port', '0'], { env })
     const [link = '', plain = ''] = /(http:\S+)\?token=\w+/.exec(stderr) ?? assert.fail(stderr)
