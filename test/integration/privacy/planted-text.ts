@@ -15,9 +15,11 @@ export function plantedIn(bytes: Buffer): readonly string[] {
   return found
 }
 
-/** The contents of all files in a running node's state directory. */
+/** The contents of all files in a running node's state directory. Links are not followed. */
 export function filesBelow(directory: string): readonly Buffer[] {
-  return readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .flatMap(({ parentPath, name }) => ifThere(() => readFileSync(join(parentPath, name))) ?? [])
+  return (ifThere(() => readdirSync(directory, { withFileTypes: true })) ?? []).flatMap((entry) => {
+    const path = join(directory, entry.name)
+    if (entry.isDirectory()) return filesBelow(path)
+    return entry.isFile() ? (ifThere(() => readFileSync(path)) ?? []) : []
+  })
 }
