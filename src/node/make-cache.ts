@@ -51,10 +51,15 @@ import { upgradeOpenMesh } from './open-mesh-upgrade.ts'
 export type RuledCache = Cache & { readonly rules: ResultRules }
 
 /** Opens the local store. */
-export async function openCache(
-  { clock, random, log, settings, stateDirectory, nodeState, stops }: NodeBasics,
-  { storageKey }: Pick<Membership, 'storageKey'>,
-): Promise<RuledCache> {
+export async function openCache({
+  clock,
+  random,
+  log,
+  settings,
+  stateDirectory,
+  nodeState,
+  stops,
+}: NodeBasics): Promise<RuledCache> {
   const init = { folder: join(stateDirectory, 'cache'), maxBytes: settings.cacheSize }
   const rules = new ResultRules({ clock, log, nodeState, file: stateFile(log, stateDirectory, RESULT_RULES_FILE) })
   stops.add(() => rules.flush())
@@ -62,7 +67,7 @@ export async function openCache(
   makeContentFolder(cache.blobs.folder)
   await cache.start()
   stops.add(() => cache.stop())
-  await upgradeOpenMesh({ log, cache, rules }, { stateDirectory, storageKey })
+  await upgradeOpenMesh({ log, cache, rules }, stateDirectory)
   return { ...cache, results: allowedResults(cache.results, rules), rules }
 }
 

@@ -37,7 +37,7 @@ export interface Membership extends Required<Pick<Libp2pMeshComponents, 'invitat
   readonly joins: string[]
   /** Records that another machine has the key. */
   noteMember(): void
-  /** Handlers for the requests of `hg mesh invite` and `hg node start`. */
+  /** Handlers for the requests of `hg mesh invite`, `hg mesh join` and `hg node start`. */
   answers(mesh: InvitingMesh): readonly (readonly [string, (args: unknown) => unknown])[]
 }
 
@@ -124,6 +124,7 @@ export async function makeMembership(
     noteMember: note,
     answers: (mesh) => [
       ['invite', () => invite(mesh)],
+      ['has-issued', (id) => typeof id === 'string' && invitations.find(id) !== undefined],
       ['first-contact', () => firstContact(mesh)],
       ['trust-network', (standing) => trustNetwork(mesh, standing)],
     ],

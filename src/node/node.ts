@@ -115,7 +115,7 @@ async function startParts(
     isGathering: () => isGathering(),
   })
   const membership = await makeMembership(basics, membershipInit)
-  const cache = await openCache(basics, membership)
+  const cache = await openCache(basics)
   const runner = await createSandboxRunner(
     { clock, random, log },
     { helper: sandboxHelper, workFolder: join(stateDirectory, 'work'), contentFolder: cache.blobs.folder },

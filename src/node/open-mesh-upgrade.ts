@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { readJson } from '../base/data/json.ts'
 import { fields, list, text } from '../base/data/shape.ts'
@@ -13,11 +14,8 @@ export interface OpenMeshUpgradeComponents {
   readonly rules: ResultRules
 }
 
-export interface OpenMeshUpgradeInit {
-  readonly stateDirectory: string
-  /** The key that the user has supplied. A mesh with such a key stays as it is. */
-  readonly storageKey: Uint8Array | undefined
-}
+/** An empty file, which says that the old node last ran with a key. A key that is there now may have come since. */
+const HAD_KEY = 'private-mesh'
 
 const isTrustList = fields({ peers: list(fields({ id: text }), Number.POSITIVE_INFINITY) })
 
@@ -27,13 +25,13 @@ const isTrustList = fields({ peers: list(fields({ id: text }), Number.POSITIVE_I
  */
 export async function upgradeOpenMesh(
   { log, cache, rules }: OpenMeshUpgradeComponents,
-  { stateDirectory, storageKey }: OpenMeshUpgradeInit,
+  stateDirectory: string,
 ): Promise<void> {
   const trusted = rules.withheld === undefined ? await readJson(join(stateDirectory, 'networks.json')) : undefined
   if (trusted === undefined) return
   const names = storedPeerNames(stateFile(log, stateDirectory, 'peer-names.cbor'))
   const met = [...(isTrustList(trusted) ? trusted.peers : []), ...names.filter(({ seenAt }) => seenAt !== undefined)]
-  const others = new Set(storageKey === undefined ? met.map(({ id }) => id) : [])
+  const others = new Set(existsSync(join(stateDirectory, HAD_KEY)) ? [] : met.map(({ id }) => id))
   if (others.size > 0) {
     await cache.whenLoaded()
     for (const [, { producer, origin }] of cache.list()) others.add(producer).add(origin?.id ?? producer)

@@ -22,6 +22,9 @@ test('three new machines form a mesh with the code that the first one shows', { 
   const first = typeCommand(lab.host(1), 'exec hg node start')
   const [code] = await first.shows(CODE)
 
+  assert.match(await fails(lab.host(1), `hg mesh join ${code}`), /this is the code of this machine/)
+  assert.ok(!existsSync(join(lab.host(1).home, 'auto-mesh.key.shared')))
+
   const second = typeCommand(lab.host(2), 'exec hg node start')
   await second.shows(
     /h1 \(10\.77\.0\.1:9000\) is inviting machines; members can read each other’s sources\ncode shown on h1/,

@@ -24,36 +24,38 @@ async function releasedDesk(t: TestContext) {
   return { desk, pi, old: (host: Host, script: string) => succeeds(host, `PATH=${released}/bin:$PATH; ${script}`) }
 }
 
-test('an open mesh falls apart, says once whom to invite, and withholds a machine’s results until it joins', {
-  skip,
-}, async (t) => {
-  const { desk, pi, old } = await releasedDesk(t)
-  await old(desk, 'hg node start --detach --slots 0; hg toolchains; hgbuild make -s own.o')
-  await old(pi, 'hg node start --detach; hg toolchains')
-  await eventually('the two meet', NOTICED_MS, async () => /^h2 .*gcc/m.test(await old(desk, 'hg peers')))
-  assert.match(await old(desk, 'hgbuild make -s early.o late.o'), /2 on h2/)
-  for (const host of [desk, pi]) {
-    await flushNodes(host.home)
-    await old(host, 'hg node stop')
-  }
+for (const [kind, makeKey] of Object.entries({ 'an automatic': 'true', 'a supplied': 'hg mesh key new' })) {
+  test(`an open mesh falls apart, says once whom to invite, and withholds a machine’s results until it joins, with ${kind} key`, {
+    skip,
+  }, async (t) => {
+    const { desk, pi, old } = await releasedDesk(t)
+    await old(desk, 'hg node start --detach --slots 0; hg toolchains; hgbuild make -s own.o')
+    await old(pi, 'hg node start --detach; hg toolchains')
+    await eventually('the two meet', NOTICED_MS, async () => /^h2 .*gcc/m.test(await old(desk, 'hg peers')))
+    assert.match(await old(desk, 'hgbuild make -s early.o late.o'), /2 on h2/)
+    for (const host of [desk, pi]) {
+      await flushNodes(host.home)
+      await old(host, 'hg node stop')
+    }
 
-  assert.match(
-    await succeeds(desk, 'hg node start --detach'),
-    /are no longer used: h2; run `hg mesh invite` on one machine/,
-  )
-  await nodesReady(desk.home)
-  assert.match(await succeeds(desk, 'hgbuild make -sB own.o'), /^hybridgrid: 1 compile: 1 cached[^\n]*$/)
-  assert.match(await succeeds(desk, 'hgbuild make -sB early.o'), /^hybridgrid: 1 compile: 1 here[^\n]*$/)
-  await flushNodes(desk.home)
-  assert.match(await succeeds(desk, 'hg cache export archive'), /exported 2 results/)
-  assert.doesNotMatch(await succeeds(desk, 'hg node stop; hg node start --detach'), /no longer used/)
+    assert.match(
+      await succeeds(desk, `${makeKey}; hg node start --detach`),
+      /are no longer used: h2; run `hg mesh invite` on one machine/,
+    )
+    await nodesReady(desk.home)
+    assert.match(await succeeds(desk, 'hgbuild make -sB own.o'), /^hybridgrid: 1 compile: 1 cached[^\n]*$/)
+    assert.match(await succeeds(desk, 'hgbuild make -sB early.o'), /^hybridgrid: 1 compile: 1 here[^\n]*$/)
+    await flushNodes(desk.home)
+    assert.match(await succeeds(desk, 'hg cache export archive'), /exported 2 results/)
+    assert.doesNotMatch(await succeeds(desk, 'hg node stop; hg node start --detach'), /no longer used/)
 
-  await succeeds(pi, `hg mesh join ${await succeeds(desk, 'hg mesh invite 2>/dev/null')}`)
-  await meshComplete([desk, pi], NOTICED_MS)
-  await succeeds(pi, 'hg node stop')
-  await nodesReady(desk.home)
-  assert.match(await succeeds(desk, 'hgbuild make -sB late.o'), /1 compile: 1 cached/)
-})
+    await succeeds(pi, `hg mesh join ${await succeeds(desk, 'hg mesh invite 2>/dev/null')}`)
+    await meshComplete([desk, pi], NOTICED_MS)
+    await succeeds(pi, 'hg node stop')
+    await nodesReady(desk.home)
+    assert.match(await succeeds(desk, 'hgbuild make -sB late.o'), /1 compile: 1 cached/)
+  })
+}
 
 test('a member of the last release is named with what to do, and works again after its upgrade', {
   skip,

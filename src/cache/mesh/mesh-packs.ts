@@ -36,7 +36,7 @@ const EXCHANGE_MAX_MS = 10_000
 /** After the first pack, a slow peer must not hold up the build. */
 const STRAGGLERS_MS = 20
 
-/** Exchanges packs with the peers of a mesh that has a key. Spec: docs/protocols/cache.md */
+/** Exchanges packs with peers. Spec: docs/protocols/cache.md */
 export class MeshPacks {
   readonly #components: MeshPacksComponents
 

@@ -18,7 +18,7 @@ export const DOCTOR_ADVICE = {
     'start the node from this terminal: `hg service remove`, `hg node stop`, `hg node start --detach`',
   'allow-folders': 'allow "node" in System Settings > Privacy & Security > Files & Folders, and answer any open prompt',
   'second-node':
-    'leave that node running, and start another one here: unset HG_HOME and run `hg node start --detach`, with HG_MESH_KEY set if the mesh has a key',
+    'leave that node running, and start another one here: unset HG_HOME and run `hg node start --detach`, with HG_MESH_KEY set to the mesh’s key',
   'peer-of-container':
     'mDNS does not leave a container’s network: set HG_PEERS to a member’s HOST:9000 and HG_MESH_KEY to its key file, and restart the node',
   'allow-mdns':

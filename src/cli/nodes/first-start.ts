@@ -55,7 +55,7 @@ const HAS_MESH =
 async function askForCode(context: Context, inviter: string, introduction: string): Promise<void> {
   const { terminal, interrupted } = context
   terminal.err(`${introduction}; members can read each other’s sources\n`)
-  for (;;) {
+  while (!interrupted.aborted) {
     terminal.err(`code shown on ${inviter} (Enter to stay alone): `)
     const typed = await terminal.readLine?.(interrupted)
     if (typed === undefined) terminal.err('\n')

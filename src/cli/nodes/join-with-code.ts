@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net'
+import { flag } from '../../base/data/shape.ts'
 import { CODE_LENGTH, type InviteCode, parseCode, preSharedKey } from '../../node/invite/code.ts'
 import type { JoinAttempt } from '../../node/invite/dial-inviter.ts'
 import { INVITATION_VALID_MS } from '../../node/invite/invitations.ts'
@@ -21,6 +22,9 @@ export interface JoinRequest {
 /** Fetches the key that a code stands for, and resolves once the node runs with it. Changes nothing unless it gets the key. */
 export async function joinWithCode(context: Context, node: JoinableNode, request: JoinRequest): Promise<void> {
   const { code, named, replaces } = request
+  if (await node.ask('has-issued', flag, code.id)) {
+    throw new CommandError(EXIT.usage, 'this is the code of this machine', 'enter it on the machine that is to join')
+  }
   refuseLeaving(node, { replaces })
   const known = named ? [named] : node.peers.flatMap((peer) => (HOST_PORT.test(peer) ? parseInviterAddress(peer) : []))
   if (known.length === 0 && !node.mdns) {
@@ -41,7 +45,7 @@ export function typedCode(argument: string | undefined): InviteCode {
   if (code !== undefined) return code
   throw new CommandError(
     EXIT.usage,
-    argument === undefined ? 'the code is missing' : 'the code has a typo',
+    argument?.trim() ? 'the code has a typo' : 'the code is missing',
     `type the ${CODE_LENGTH} letters and digits that the other machine shows`,
   )
 }

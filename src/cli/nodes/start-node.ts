@@ -182,7 +182,7 @@ export function alreadyRunning({ name, pid }: Pick<NodeStatus, 'name' | 'pid'>, 
   return new CommandError(
     EXIT.alreadyRunning,
     `node ${name} (process ${pid}) is already running with the state directory ${stateDirectory}`,
-    'stop it with `hg node stop`, or set HG_HOME to another directory for a second node',
+    'to enter a code, run `hg mesh join`; otherwise stop it with `hg node stop`, or set HG_HOME to another directory for a second node',
   )
 }
 

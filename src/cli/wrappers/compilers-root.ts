@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import { sha256 } from '../../base/data/digest.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { makeFolder } from '../../base/files/make-folder.ts'
-import { makePrivateFolder, privateFolder } from '../../base/files/private-folder.ts'
+import { closeToOthers, makePrivateFolder, privateFolder } from '../../base/files/private-folder.ts'
 import { userId } from '../../base/system/user-id.ts'
 
 /**
@@ -52,7 +52,9 @@ function isUsable(folder: string): boolean {
     makeFolder(folder, 0o700)
     accessSync(folder, constants.W_OK)
     const { uid, mode } = lstatSync(folder)
-    return userId() === undefined || (uid === userId() && (mode & 0o022) === 0)
+    if (userId() !== undefined && (uid !== userId() || (mode & 0o022) !== 0)) return false
+    if ((mode & 0o077) !== 0) closeToOthers(folder)
+    return true
   } catch {
     return false
   }

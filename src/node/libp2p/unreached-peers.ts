@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
+import { minorRelease } from '../../base/data/versions.ts'
 import { PEERS_MAX, UNREACHED_LOGGED_MAX, UNREACHED_RETENTION_MS } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import type { UnreachedPeer, UnreachedReason } from '../../status/unreached.ts'
@@ -70,7 +71,9 @@ export class UnreachedPeers {
     const isConclusive = CONCLUSIVE.has(reason) || (entry.failedAt !== undefined && entry.seenAt > entry.failedAt)
     entry.failedAt = this.#components.clock.now()
     if (!isConclusive) return
-    entry.reason = reason
+    // The handshake fails alike for a former member that has changed its key.
+    const isSameVersion = minorRelease(entry.candidate.version ?? '') === minorRelease(this.#components.local().version)
+    entry.reason = reason === 'other-version' && isSameVersion ? 'other-key' : reason
     this.#log(entry)
   }
 

@@ -69,6 +69,18 @@ test('a peer that is both static and discovered is listed once', () => {
   )
 })
 
+test('a failed handshake is blamed on the version only if that differs', () => {
+  const { unreached } = aNode()
+  for (const version of ['1.0.3', '1.1.0']) {
+    unreached.heard(version, { ...BOX, version })
+    unreached.failed(version, 'other-version')
+  }
+  assert.deepEqual(
+    unreached.list().map(({ problem }) => problem),
+    ['box at 10.0.0.9:9000 has not joined this mesh', 'box runs 1.1.0, and this machine 1.0.0'],
+  )
+})
+
 test('strangers fill neither memory nor log', () => {
   const { unreached, lines } = aNode()
   for (let id = 0; id < 2 * PEERS_MAX; id++) {
