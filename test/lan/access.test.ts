@@ -158,8 +158,9 @@ suite('a second user of a machine', { skip }, () => {
 
   test('is shut out again once a node starts in a state directory that was opened', async () => {
     for (const host of hosts) {
+      await owner(host, 'hgbuild true; chmod -R go+rX "$HG_HOME"-compilers')
       await owner(host, 'hg node stop; chmod -R go+rwX "$HG_HOME"/*; chmod 644 "$HG_HOME"/not-ours')
-      await owner(host, 'hg node start --detach')
+      await owner(host, 'hg node start --detach; hgbuild true')
       await holdFiles(host)
     }
     const host = lab.host(1)
