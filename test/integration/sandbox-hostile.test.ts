@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { RunnerError, type RunnerFailure, type RunTree } from '../../src/action/runner.ts'
 import { STEP_RESOURCES } from '../../src/tools/nvcc/steps/step-rules.ts'
-import { appears, descendants } from './sandbox-processes.ts'
+import { appears, descendants, killSandboxes } from './sandbox-processes.ts'
 import { type SandboxBench, sandboxBench, sourceOf, tooManyArguments } from './sandbox-rig.ts'
 
 /** A hostile compile stays within its sandbox and its limits, and the next compile still works. */
@@ -274,7 +274,7 @@ hostile('when the supervisor is killed its runs are lost, and a new supervisor s
   const run = bench.shell('sleep 1000')
   run.catch(() => undefined)
   await appears('sleep')
-  for (const { pid, command } of descendants()) if (command === 'sandbox') process.kill(pid, 'SIGKILL')
+  killSandboxes()
   await fails('RUNNER_LOST', run)
   const tree = bench.treeOf({ '/home/peer/x': 'placed' })
   assert.equal(Buffer.from((await bench.shell('cat x', { tree })).stdout).toString(), 'placed')

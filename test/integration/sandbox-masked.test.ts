@@ -11,7 +11,7 @@ import { MASKED_MAX } from '../../src/base/limits/limits.ts'
 import { PathTable } from '../../src/inputs/path-table.ts'
 import { OwnFiles } from '../../src/worker/own-files.ts'
 import { eventually, NotYet } from '../lab/eventually.ts'
-import { descendants } from './sandbox-processes.ts'
+import { killSandboxes } from './sandbox-processes.ts'
 import { type SandboxBench, sandboxBench } from './sandbox-rig.ts'
 import { undo } from './undo.ts'
 
@@ -90,7 +90,7 @@ test('several directories can be ceded, and stay so after the supervisor restart
     return Buffer.from(stdout).toString()
   }
   assert.equal(await both(), 'one\ntwo\n')
-  for (const { pid, command } of descendants()) if (command === 'sandbox') process.kill(pid, 'SIGKILL')
+  killSandboxes()
   // Prepared sandboxes are lost with the supervisor.
   const ifStarted = () =>
     both().catch((error: unknown) => (error instanceof HybridgridError ? new NotYet(error) : Promise.reject(error)))

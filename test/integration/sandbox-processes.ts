@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
+import { ifThere } from '../../src/base/files/if-there.ts'
 
 /** A descendant of this process. */
 export interface Descendant {
@@ -21,6 +22,11 @@ export function descendants(): readonly Descendant[] {
     }
   }
   return found
+}
+
+/** Kills the supervisor and its sandboxes. Those may end with it before their turn. */
+export function killSandboxes(): void {
+  for (const { pid, command } of descendants()) if (command === 'sandbox') ifThere(() => process.kill(pid, 'SIGKILL'))
 }
 
 /** Waits for a descendant that runs this command. */

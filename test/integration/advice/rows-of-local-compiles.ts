@@ -9,7 +9,7 @@ const BITCODE = `${CLANG} -flto`
 const INSTALLED = 'nsenter -m -t $(pid desk) --wd=$PWD hgbuild gcc -c /usr/local/lib/a.c'
 const ANOTHER_AS = `program bin/as 'exec /usr/bin/as "$@"'`
 const LIBRARY = 'gcc -shared -fPIC a.c -o other.so'
-const WITH_SPECS = 'edit; hgbuild $PWD/sdk/bin/gcc -fPIC -c a.c'
+const WITH_SPECS = 'hgbuild $PWD/sdk/bin/gcc -fPIC -c a.c'
 const NOT_X64 = process.arch !== 'x64' && 'names a processor of x86-64'
 
 /** Advice under “Why locally”, for gcc and clang. */
@@ -37,8 +37,7 @@ export const LOCAL_ROWS: readonly Row[] = [
   distributed('cause/specs-option', `${GCC} -specs=more`, `${GCC} -DMORE`, {
     setUp: `printf '*asm:\\n+ --defsym more=1\\n\\n*cpp:\\n+ -DMORE\\n' > more`,
   }),
-  row('cause/selected-specs', `${WITH_SPECS}; hg why a.c`, `${WITH_SPECS} -include b.h; hg why a.c`, {
-    gain: /no other machine has this compiler/,
+  distributed('cause/selected-specs', WITH_SPECS, `${WITH_SPECS} -include b.h`, {
     setUp: `mkdir -p sdk/bin; cp /usr/bin/gcc sdk/bin; parts=$(dirname $(gcc -print-libgcc-file-name)); own=sdk\${parts#/usr}
       mkdir -p $own; ln -s $parts/* $own; touch b.h; printf '*cc1:\\n+ -include b.h\\n\\n' > $own/pic.specs
       gcc -dumpspecs | sed '/^[*]self_spec:/{n;s/$/%{fPIC:%:include(pic.specs)}/}' > $own/specs`,

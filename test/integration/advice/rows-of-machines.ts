@@ -153,12 +153,11 @@ export const MACHINE_ROWS: readonly Row[] = [
     follow: 'hg node restart',
     settles: true,
   }),
-  row('safety/misnamed-key', 'hgbuild make -sB a.o', 'hgbuild make -sB a.o; hg node status', {
+  distributed('safety/misnamed-key', 'hgbuild make -s a.o', undefined, {
     hasOwnNodes: true,
     settles: true,
-    setUp: 'start desk; key other 1; mv $NODES/other/mesh.key $HG_HOME/mesh.key.txt',
+    setUp: `key pc 1; start pc; ${JOIN}; cp $NODES/pc/mesh.key $HG_HOME/mesh.key.txt`,
     follow: 'cd $HG_HOME; mv mesh.key.txt mesh.key; hg node restart',
-    gain: /closed by a key/,
   }),
   row(
     ['safety/block-list', 'local/node-unsafe'],
