@@ -162,11 +162,16 @@ test('jobs that share an automatic node', async (t) => {
   })
 
   await t.test('do not inherit its key, and replace it for another key when it is idle', async () => {
+    const resume = await job(one).begin('true')
     const started = await pid()
     assert.match(await job().build('make a.o'), /compiling locally because the node has the mesh key of another build/)
     assert.equal(await pid(), started)
+    await resume()
+    assert.doesNotMatch(await job().build('make a.o'), /compiling locally because/)
+    const lone = await ask('status', isNodeStatus)
+    assert.equal(lone?.port, 0, 'a job without a key gets a node that is off the network')
     assert.doesNotMatch(await job(two).build('make a.o'), /compiling locally because/)
-    assert.notEqual(await pid(), started)
+    assert.notEqual(await pid(), lone.pid)
   })
 
   await t.test('export and import with their own key', async () => {
