@@ -288,7 +288,7 @@ test('each architecture is compiled locally and cached if the worker lacks the c
   undo(t, () => project.remove())
   const worker = await startLoopbackNode(project.root, 'worker', { prefix: withoutCompilers([]) })
   undo(t, () => stopLoopbackNodes([worker]))
-  const client = await startLoopbackNode(project.root, 'client', { others: [worker] })
+  const client = await startLoopbackNode(project.root, 'client', { others: [worker], flags: ['--no-ship-toolchains'] })
   undo(t, () => stopLoopbackNodes([client]))
   const { HG_HOME = '' } = client.env
   project.nodeEnv = { HG_HOME }

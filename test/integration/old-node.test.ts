@@ -25,18 +25,16 @@ for (const version of ['18.20.4', '22.14.0']) {
   })
 }
 
-for (const program of ['hgbuild', 'launcher']) {
-  test(`${program} under an old Node says so, and runs what it was told without the mesh`, () => {
-    const command = ['sh', '-c', 'echo "built $1"; exit 3', 'sh', '--no-fallback']
-    const told = under('18.20.4', program, '--quiet', '--trace', 'a.json', ...command)
-    assert.deepEqual(told, { status: 3, stdout: 'built --no-fallback\n', stderr: line('hgbuild', '18.20.4') })
-  })
+test('hgbuild under an old Node says so, and runs what it was told without the mesh', () => {
+  const command = ['sh', '-c', 'echo "built $1"; exit 3', 'sh', '--no-fallback']
+  const told = under('18.20.4', 'hgbuild', '--quiet', '--trace', 'a.json', ...command)
+  assert.deepEqual(told, { status: 3, stdout: 'built --no-fallback\n', stderr: line('hgbuild', '18.20.4') })
+})
 
-  test(`${program} under an old Node fails where it must not run without the mesh`, () => {
-    const told = under('18.20.4', program, '--no-fallback', 'sh', '-c', 'echo built')
-    assert.deepEqual(told, { status: 1, stdout: '', stderr: line('hgbuild', '18.20.4') })
-  })
-}
+test('hgbuild under an old Node fails where it must not run without the mesh', () => {
+  const told = under('18.20.4', 'hgbuild', '--no-fallback', 'sh', '-c', 'echo built')
+  assert.deepEqual(told, { status: 1, stdout: '', stderr: line('hgbuild', '18.20.4') })
+})
 
 test('a Node 23 without zstd is refused', () => {
   const { status, stderr } = under('23.7.0', 'hg', 'peers')

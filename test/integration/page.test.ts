@@ -136,9 +136,9 @@ suite('the page of a mesh', { skip: existsSync(CHROMIUM) ? false : 'there is no 
       ...['x86_64-linux-gnu', 'aarch64-linux-gnu'].map((target) => ({ version: 'gcc 12.2.0', target })),
     ]
     const slots = { c: 0, w: 1, s: 128 }
-    const facts = { os: 'linux', arch: 'x64', running: 0, load: 0, upMs: 1, toolchains }
+    const facts = { os: 'linux', arch: 'x64', running: 0, load: 0, upMs: 1, joined: true, toolchains }
     const machines = Object.entries(slots).map(([name, slots]) => ({ id: name, name, slots, ...facts }))
-    const page = await openWith(1280, '', { '/events': { now: Date.now(), nodes: machines, activity: [] } })
+    const page = await openWith(1280, '', { '/events': { now: Date.now(), nodes: machines, lost: [], activity: [] } })
     const target = page.getByText('for aarch64-linux-gnu').first()
     await says(page, '22 compilers')
     assert.equal(await target.isVisible(), false)
@@ -158,7 +158,7 @@ suite('the page of a mesh', { skip: existsSync(CHROMIUM) ? false : 'there is no 
   test('sets commands in its advice as code', async () => {
     const place = { peer: null, way: null, cache: null, reason: 'no-peers', miss: 'header-changed: /a `b`.h' }
     const job = { id: 1, build: 'b', startedAt: 0, subject: 'a.c', compile: true, ...place, phases: {} }
-    const counts = { compiles: 1, remote: 0, cached: 0, here: 1, costMs: 1, savedMs: null, expected: null }
+    const counts = { compiles: 1, remote: 0, cached: 0, here: 1, byPeer: {}, costMs: 1, savedMs: null, expected: null }
     const build = { id: 'b', command: 'make', cwd: '/', startedAt: 0, endedAt: 1, exitCode: 0, ...counts }
     const answers = {
       '/jobs/n/1': { name: 'n', job, cwd: '/', words: [] },

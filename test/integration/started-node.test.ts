@@ -52,9 +52,15 @@ test('a node that a build starts drops the build’s variables, umask and direct
 
 test('a node that was started by hand restarts when its TMPDIR is removed', async (t) => {
   const project = new BuildFolder(t, {})
-  const hasRestarted = () => project.read(LOG).match(/^node .* is running/gm)?.length === 2
-  await project.run('sh', '-ec', 'mkdir job; TMPDIR=$PWD/job "$0"/hg node start --detach; rm -r job', BIN)
-  await eventually('a restart', WITHIN_MS, hasRestarted)
+  const status = () => agentOf(join(project.path, 'state/home'), systemClock)('status', isNodeStatus)
+  await project.run('sh', '-ec', 'mkdir job; TMPDIR=$PWD/job "$0"/hg node start --detach', BIN)
+  const first = (await status()) ?? assert.fail()
+  rmSync(join(project.path, 'job'), { recursive: true })
+  const second = await eventually('a restart', WITHIN_MS, async () => {
+    const now = await status().catch(() => undefined) // It closes its connections as it restarts.
+    return now !== undefined && now.startedAt !== first.startedAt && now
+  })
+  assert.equal(second.pid, first.pid)
 })
 
 for (const removed of ['state/home', 'state/home/agent.sock']) {
