@@ -62,7 +62,7 @@ suite('a worker that has another build of the same clang version', { skip }, () 
   before(async () => {
     for (const [name, text] of Object.entries(SOURCES)) writeFileSync(join(cwd, name), text)
     mkdirSync(join(cwd, 'nodes'))
-    client = await startLoopbackNode(join(cwd, 'nodes'), 'client')
+    client = await startLoopbackNode(join(cwd, 'nodes'), 'client', { flags: ['--no-ship-toolchains'] })
     const start = ['hg', 'node', 'start', '--name', 'other', '--peer', `127.0.0.1:${client.status.port}`]
     makeMember(join(cwd, 'nodes/other'))
     const env = { ...client.env, HG_HOME: '/home/other' }

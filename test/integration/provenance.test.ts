@@ -7,6 +7,7 @@ import { ifThere } from '../../src/base/files/if-there.ts'
 import { belongings } from '../../src/cli/belongings.ts'
 import { describeResult } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
+import { makeMember } from '../lab/mesh-member.ts'
 import { flushCalls, flushNodes, nodesReady } from '../lab/nodes.ts'
 import { undo } from './undo.ts'
 import { runVersion, startVersion, type VersionNode } from './versions/version-node.ts'
@@ -17,6 +18,7 @@ const WAIT_MS = 60_000
 test('results name their producer, and can be replaced and blocked', async (t) => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-provenance-')))
   undo(t, () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }))
+  for (const name of ['pi', 'laptop']) makeMember(join(folder, name))
   const start = (name: string, ...options: string[]) =>
     startVersion(t, PRESENT, {
       home: join(folder, name),

@@ -97,7 +97,7 @@ suite('other service managers', { skip: process.platform === 'win32' && 'they ar
     const { hg, status, questions, home } = machine(t, 'win32', 'schtasks', 'echo Access is denied. >&2; exit 1')
     const { code, said } = await hg('service', 'install')
     assert.deepEqual([code, /Access is denied/.test(said)], [1, true])
-    assert.deepEqual(questions, ['status'], 'only the version check that follows every command')
+    assert.deepEqual(questions, [])
     assert.equal((await status()).installed, false)
     assert.equal(existsSync(join(home, 'service-variables.cjs')), false)
   })
