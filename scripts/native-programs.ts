@@ -23,7 +23,7 @@ const OF_COMMAND_RUNNER = [
   'src/tools/commands/native/*.c',
   'src/observer/supervisor.c',
   'src/launcher/records/{file-digests,node-state,sha256}.c',
-  'src/launcher/{agent-socket,compiler-name,crc32,descriptors,fatal,printable,process-state,program-file,received}.c',
+  'src/launcher/{agent-socket,compiler-name,constraints,crc32,descriptors,fatal,printable,process-state,program-file,received}.c',
   'src/launcher/{scratch,signals,text,traced,user-path,utc-offset,wire,wrapper-record}.c',
 ]
 

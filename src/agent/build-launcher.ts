@@ -3,7 +3,8 @@ import type { LauncherConnection } from '../execution/calls/launcher-connection.
 /**
  * A launcher that was called for a whole build. It runs the command that it is sent, and exits as that command does.
  */
-export interface BuildLauncher extends Pick<LauncherConnection, 'hello' | 'closed' | 'run' | 'print' | 'exit'> {
+export interface BuildLauncher
+  extends Pick<LauncherConnection, 'hello' | 'closed' | 'run' | 'print' | 'exit' | 'constraints' | 'suspension'> {
   /** Whether it has a terminal for the progress line. */
   readonly hasScreen: boolean
   /** Shows the build's progress. */

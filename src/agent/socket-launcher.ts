@@ -43,6 +43,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly abandoned: AbortSignal
   readonly suspension = new Suspension()
   readonly pid: number | undefined
+  readonly constraints: LauncherConnection['constraints']
   readonly arrivals: LauncherConnection['arrivals']
   readonly timeSlice: LauncherConnection['timeSlice']
   readonly statBatch: StatBatch | undefined
@@ -61,7 +62,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
 
   constructor(
     { clock, socket, timeSlice, arrivals }: SocketLauncherComponents,
-    { hello: { pid, ...hello }, hasScreen }: Omit<Extract<FromLauncher, { type: 'build' }>, 'type'>,
+    { hello: { pid, constraints, ...hello }, hasScreen }: Omit<Extract<FromLauncher, { type: 'build' }>, 'type'>,
   ) {
     this.#clock = clock
     this.#writtenAt = clock.now()
@@ -71,6 +72,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     this.#socket = socket
     this.#coalesce = coalesceWrites(socket)
     this.pid = pid
+    this.constraints = constraints
     this.hello = withOwnView(hello)
     this.arrivals = arrivals
     this.timeSlice = timeSlice && (() => untilAborted(timeSlice(), this.closed))

@@ -35,7 +35,7 @@ export class Spawners {
     if (spawner === undefined) return undefined
     this.#idle.delete(spawner)
     const request = { ...init, argv: [cwd, ...argv], stdout: 'send', stderr: 'send', signal } as const
-    const child = await spawner.children.run(request).catch(() => undefined) // It exits if it cannot start a program.
+    const child = await spawner.children.run(request).catch(() => undefined)
     if (child === undefined || this.#isStopped) spawner.socket.destroy()
     else this.#idle.add(spawner)
     return child?.exitCode !== undefined || child?.overflowed ? child : undefined

@@ -7,6 +7,7 @@ import { printableLines } from '../base/data/printable.ts'
 import { systemRandom } from '../base/random.ts'
 import { MADE_BY_PEERS } from '../toolchain/targets.ts'
 import { agentOf, holdBuild } from './agent-client.ts'
+import { startBuildSpawner } from './build/build-spawner.ts'
 import { descriptorsToPass, openDescriptors } from './build/descriptors.ts'
 import { ignoreSignals, inProcessState, takeProcessState } from './build/process-state.ts'
 import type { Screen } from './build/progress-line.ts'
@@ -92,6 +93,8 @@ async function main(): Promise<void> {
       random: systemRandom,
       ask: agentOf(stateDirectory, systemClock),
       holdBuild: (build) => holdBuild(stateDirectory, build),
+      startSpawner: (build) =>
+        launcher && process.platform !== 'win32' ? startBuildSpawner(launcher.file, stateDirectory, build) : undefined,
       terminal: { out: (text) => write(1, printableLines(text)), err: writeMessage },
       compilers: new CompilersFolder({ clock: systemClock, random: systemRandom }, { stateDirectory, launcher }),
       run: (given) => {

@@ -18,6 +18,7 @@
 #include "descriptors.h"
 #include "fatal.h"
 #include "constants.h"
+#include "constraints.h"
 #include "process-state.h"
 #include "received.h"
 #include "signals.h"
@@ -280,6 +281,7 @@ static bool send_call(struct bytes *frame, const struct call *call) {
   put_string_fact(frame, FACT_CALLED_AS, call->is_relative ? call->called_path : NULL);
   put_string_fact(frame, FACT_REAL_CWD, real_folder());
   put_utc_offset(frame);
+  put_constraints(frame);
   put_process_fact(frame, FACT_PID, getpid());
   put_process_fact(frame, FACT_COMMAND_TRACER, command_tracer());
   if (record.name != NULL) {

@@ -42,7 +42,8 @@ struct child {
   struct bytes unsent[2]; /* The next frame of each; empty if it has not been begun. */
 };
 
-static struct child children[LAUNCHER_CHILDREN_MAX];
+static struct child children[CHILDREN_MAX];
+static int entries_used;
 static int last_step = NO_STEP;
 static int last_step_status;
 static int last_signal;
@@ -51,10 +52,10 @@ static bool adopts_orphans;
 int last_child_signal(void) { return last_signal; }
 
 static struct child *free_entry(void) {
-  for (int i = 0; i < LAUNCHER_CHILDREN_MAX; i++) {
+  for (int i = 0; i < entries_used; i++) {
     if (children[i].pid == 0) return &children[i];
   }
-  return NULL;
+  return entries_used < CHILDREN_MAX ? &children[entries_used++] : NULL;
 }
 
 /* Whether `variable` is what `change` sets or unsets. */
@@ -128,7 +129,7 @@ static void close_pipe(int *fd) {
 
 /* The terminal signals only its foreground group, which these children have left. */
 static void signal_groups(int signal) {
-  for (int i = 0; i < LAUNCHER_CHILDREN_MAX; i++) {
+  for (int i = 0; i < entries_used; i++) {
     if (children[i].pid != 0 && children[i].has_group) kill(-children[i].pid, signal);
   }
 }
@@ -161,7 +162,7 @@ int start_child(const struct run *run) {
 static void send_signal(const struct child *child, int signal) { kill(child->has_group ? -child->pid : child->pid, signal); }
 
 void kill_child(uint32_t number) {
-  for (int i = 0; i < LAUNCHER_CHILDREN_MAX; i++) {
+  for (int i = 0; i < entries_used; i++) {
     struct child *child = &children[i];
     if (child->pid == 0 || child->number != number) continue;
     if (!child->was_killed) child->killed_at = now_ms();
@@ -212,7 +213,7 @@ static bool reap(struct child *child, int options, int *status, struct rusage *u
 
 nfds_t poll_children(struct pollfd *fds) {
   nfds_t count = 0;
-  for (int i = 0; i < LAUNCHER_CHILDREN_MAX; i++) {
+  for (int i = 0; i < entries_used; i++) {
     if (children[i].pid == 0) continue;
     if (count == 0) fds[count++] = (struct pollfd){.fd = child_ended_fd(), .events = POLLIN};
     for (int stream = 0; stream < 2; stream++) {
@@ -294,7 +295,7 @@ static bool serve_child(struct child *child) {
 
 bool serve_children(void) {
   drain_child_ended();
-  for (int i = 0; i < LAUNCHER_CHILDREN_MAX; i++) {
+  for (int i = 0; i < entries_used; i++) {
     if (children[i].pid != 0 && !serve_child(&children[i])) return false;
   }
   return true;
@@ -305,7 +306,7 @@ bool await_last_step(int *wait_status) {
     struct pollfd ended = {.fd = child_ended_fd(), .events = POLLIN};
     wait_for(&ended, 1, -1);
     drain_child_ended();
-    for (int i = 0; i < LAUNCHER_CHILDREN_MAX; i++) {
+    for (int i = 0; i < entries_used; i++) {
       struct rusage usage;
       if (children[i].pid != 0 && children[i].is_last_step) reap(&children[i], WNOHANG, wait_status, &usage);
     }
@@ -318,10 +319,10 @@ void kill_children(void) {
   struct timespec round = {.tv_nsec = GRACE_ROUND_MS * 1000 * 1000};
   struct rusage usage;
   int status;
-  for (int i = 0; i < LAUNCHER_CHILDREN_MAX; i++) {
+  for (int i = 0; i < entries_used; i++) {
     if (children[i].pid != 0) kill_child(children[i].number);
   }
-  for (int i = 0; i < LAUNCHER_CHILDREN_MAX; i++) {
+  for (int i = 0; i < entries_used; i++) {
     struct child *child = &children[i];
     for (int rounds = 0; child->pid != 0 && !reap(child, WNOHANG, &status, &usage) && rounds < GRACE_ROUNDS; rounds++) {
       nanosleep(&round, NULL);

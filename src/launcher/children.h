@@ -31,6 +31,9 @@ void kill_child(uint32_t number);
 #ifndef _WIN32
 struct rusage;
 
+/* A build's spawner may have a child on every core. */
+enum { CHILDREN_MAX = 256 };
+
 /* Our environment with these changes: NAME=value sets, NAME unsets. The array is new; the strings are not copied. */
 char **changed_environment(char **changes);
 
@@ -43,7 +46,7 @@ bool report_end(uint32_t number, int status, const struct rusage *usage);
 /*
  * Call `poll_children` before polling and `serve_children` after. The latter returns false if the connection is lost.
  */
-enum { CHILDREN_POLL_MAX = 1 + 2 * LAUNCHER_CHILDREN_MAX };
+enum { CHILDREN_POLL_MAX = 1 + 2 * CHILDREN_MAX };
 nfds_t poll_children(struct pollfd *fds);
 bool serve_children(void);
 

@@ -48,16 +48,22 @@ void handle_agent_silence(char *const *args) {
   handle_agent_loss();
 }
 
-static void report_failure(enum operation operation, uint32_t run) {
+bool send_failure(enum operation operation, int error, uint32_t run) {
   struct bytes frame = {0};
   begin_frame(&frame, FAILED);
   put_u8(&frame, (uint8_t)operation);
-  put_u32(&frame, (uint32_t)failure.error);
+  put_u32(&frame, (uint32_t)error);
   put_u32(&frame, run);
   end_frame(&frame);
-  failure.error = 0;
-  if (!send_frame(&frame)) handle_agent_loss();
+  bool sent = send_frame(&frame);
   free(frame.at);
+  return sent;
+}
+
+static void report_failure(enum operation operation, uint32_t run) {
+  int error = failure.error;
+  failure.error = 0;
+  if (!send_failure(operation, error, run)) handle_agent_loss();
 }
 
 static bool handle_run(struct fields *fields) {

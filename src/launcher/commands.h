@@ -2,6 +2,7 @@
 #ifndef HG_COMMANDS_H
 #define HG_COMMANDS_H
 
+#include "constants.h"
 #include "platform.h"
 #include "wire.h"
 
@@ -22,6 +23,9 @@ void handle_agent_silence(char *const *args);
 
 /* Carries out recorded commands that write and print. Nothing is committed or shown yet. Returns false on any error. */
 bool repeat_commands(struct fields commands);
+
+/* Tells the agent that a command has failed. Returns false if the connection is lost. */
+bool send_failure(enum operation operation, int error, uint32_t run);
 
 /* Whether the agent has just told this launcher to try its records again. */
 bool is_sent_back(void);

@@ -20,6 +20,7 @@
 #include "progress-line.h"
 #include "received.h"
 #include "signals.h"
+#include "spawner.h"
 #include "start-fifo.h"
 #include "text.h"
 #include "wire.h"
@@ -144,7 +145,9 @@ static void report_start(const struct call *call, struct run *run, int64_t elaps
 
 static _Noreturn void supervise_build(const struct call *call, const struct run *run, int64_t begun_ms) {
   struct rusage usage = {0};
+  start_build_spawner(run->env);
   int status = await_build(&usage);
+  stop_build_spawner();
   /* The wait for uploads can be long, and no build is left to end. Signals that are pending were meant for the build. */
   forward_signals(ignore);
   wait_for(NULL, 0, 0);

@@ -28,6 +28,7 @@ int main(int argc, char **argv) {
   if (argc > 2 && strcmp(argv[1], RESTORE_OPTION) == 0) exec_restored(argv + 2);
   if (argc == 3 && strcmp(argv[1], SHELL_CHANGES_OPTION) == 0) print_shell_changes(argv[2]);
   if (argc == 2 && strcmp(argv[1], SPAWNER_OPTION) == 0) serve_as_spawner();
+  if (argc == 2 && strcmp(argv[1], BUILD_SPAWNER_OPTION) == 0) serve_as_build_spawner();
   /* Within a build, the script's shell was started with the preload library, which is not meant for compilers. */
   undo_shell_changes(build_arguments(argv) == NULL ? "LD_PRELOAD=" : NULL);
   char **build = build_arguments(argv);

@@ -9,11 +9,13 @@ import { fields, word } from '../base/data/shape.ts'
 import { fileView } from '../base/files/file-view.ts'
 import type { SyncFiles } from '../base/files/sync-files.ts'
 import { temporaryFolder } from '../base/files/temporary-folder.ts'
+import { BUILD_SPAWNER_OPTION } from '../base/launcher/launcher-constants.ts'
 import { PART_QUERY } from '../base/launcher/record-constants.ts'
 import { INPUT_WATCHES_REST_MS } from '../base/limits/idle-limits.ts'
 import { FolderEvents } from '../cache/inputs/folder-events.ts'
 import { PreviousActions } from '../cache/previous-actions.ts'
 import type { Executor } from '../contract/action.ts'
+import { environmentOf } from '../execution/calls/call.ts'
 import type { JobLog } from '../execution/calls/job-log.ts'
 import { createExecutor } from '../execution/executors/executors.ts'
 import { InnerCalls } from '../execution/executors/inner-calls.ts'
@@ -172,7 +174,10 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
         commands.noteCall(launcher, serving)
         return serving
       },
-      serveBuild: (launcher) => parts.builds.serve(launcher, answer),
+      serveBuild: async (launcher) =>
+        launcher.hello.tool === BUILD_SPAWNER_OPTION
+          ? speculator?.serveSpawner(environmentOf(launcher).get('HG_BUILD') ?? '', launcher)
+          : parts.builds.serve(launcher, answer),
       checkRecord: repeats.recorder.check,
       answer,
     },

@@ -12,7 +12,7 @@ import { findParent } from '../base/system/parent-processes.ts'
 import type { Executor } from '../contract/action.ts'
 import type { JobLog } from '../execution/calls/job-log.ts'
 import { cachingExecutor } from '../execution/executors/caching-executor.ts'
-import { compileInPlace } from '../execution/executors/compile-in-place.ts'
+import { compileGuess } from '../execution/executors/compile-in-place.ts'
 import type { ExecutorComponents } from '../execution/executors/components.ts'
 import { guessPrivacyExecutor, privacyExecutor } from '../execution/executors/privacy-executor.ts'
 import type { PlanningComponents } from '../execution/planning/components.ts'
@@ -187,7 +187,7 @@ export function startSpeculator(
     buildFiles,
     earlierBuilds,
     findParent,
-    compileInPlace: (job, signal) => compileInPlace(components, job, signal),
+    compileInPlace: (job, signal) => compileGuess(components, job, signal),
   })
   stops.add(() => speculator.stop())
   return speculator

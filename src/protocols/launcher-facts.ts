@@ -3,7 +3,15 @@ import { RECORD_FAILURES, type RecordFailure } from '../base/launcher/record-con
 import { isNormalPath } from '../base/paths/normal-path.ts'
 import { converted, flags, joined, malformed, STRING, struct, tagged, U32 } from './launcher-fields.ts'
 
-export const FACT_CODES = { calledAs: 1, realCwd: 2, utcOffsetSeconds: 3, pid: 4, commandTracer: 5, record: 6 }
+export const FACT_CODES = {
+  calledAs: 1,
+  realCwd: 2,
+  utcOffsetSeconds: 3,
+  pid: 4,
+  commandTracer: 5,
+  record: 6,
+  constraints: 7,
+}
 export const RECORD_FLAGS = { isCheck: 1, setHolds: 2, isRetry: 4 }
 
 interface NamedRecord {
@@ -62,6 +70,11 @@ export const FACTS = tagged(FACT_CODES, {
   pid: U32,
   /** The ID of the process that observes the command to which the call belongs, with `--cache-commands`. */
   commandTracer: U32,
+  /** What binds the launcher. `others` is a checksum of its resource limits, affinity, cgroups and scheduling policy. */
+  constraints: struct({
+    niceness: converted(U32, { read: (bits) => bits | 0, write: (niceness) => niceness >>> 0 }),
+    others: U32,
+  }),
   /** Sent if the launcher can repeat hits. */
   record: RECORD,
 })

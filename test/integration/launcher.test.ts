@@ -74,7 +74,7 @@ const shell = (run: number, script: string, streams: 'send' | 'inherit' | 'disca
 scenario('sends the compiler, working directory and arguments', async (bench) => {
   let told: unknown
   await bench.agent(async (agent) => {
-    const { env, pid, utcOffsetSeconds: _, ...hello } = await agent.heard('hello')
+    const { env, pid, utcOffsetSeconds: _, constraints: __, ...hello } = await agent.heard('hello')
     told = { ...hello, hasPid: pid !== undefined, marked: env.includes('MARK=a=b') }
     agent.send({ type: 'exit', code: 0 })
   })

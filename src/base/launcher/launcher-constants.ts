@@ -61,6 +61,8 @@ export const STATE_VARIABLE = 'HG_PROCESS_STATE'
 /** Runs a command in the recorded state. It is an option because argv[0] is lost under emulators such as qemu. */
 export const RESTORE_OPTION = '--restore-process-state'
 export const SPAWNER_OPTION = '--spawn-for-node'
+/** Makes the launcher run the local programs of a build's guesses. It is also the `tool` of its `build` message. */
+export const BUILD_SPAWNER_OPTION = '--spawn-for-build'
 
 /** A compiler wrapper ends with the wrapped compilers' paths, their length and this mark. */
 export const WRAPPER_MARK = 'hg-stands-in'

@@ -52,6 +52,8 @@ export interface HgbuildComponents {
   readonly ask: AskAgent
   /** Has the node watch for this process's death, until the returned function is called. */
   readonly holdBuild: (build: string) => Promise<() => void>
+  /** Starts the build's spawner if this system has them, and returns a function that ends it. */
+  readonly startSpawner?: (build: string) => (() => Promise<unknown>) | undefined
   readonly terminal: Pick<Terminal, 'out' | 'err'>
   readonly compilers: CompilersFolder
   readonly run: (command: Omit<CommandRun, 'descriptors' | 'ignored'>) => Promise<Ending>
@@ -287,6 +289,7 @@ async function runBuild(
     : ask('build-begins', isAnything, buildBeginning(build, { words: command, cwd, env }))
   await announcing?.catch(() => undefined) // The build runs even if the node does not record it.
   const release = inner ? undefined : await components.holdBuild(build)
+  const stopSpawner = inner ? undefined : components.startSpawner?.(build)
   const words = await withNinjaJobs({ ...routed, cwd }, () => slotsOfMesh(components, node))
   const switchedOff = hasWarned && { HG_CACHE_COMMANDS: 'off' }
   const work = () => run({ words, env: { ...routed.env, ...markedBuildVariables(cwd), ...switchedOff } })
@@ -300,6 +303,7 @@ async function runBuild(
   const ending = await ended
   if (inner) return ending // An outer hgbuild prints the summary.
   release?.()
+  await stopSpawner?.()
   const exitCode = ending.kind === 'signalled' ? null : ending.code
   await ask('build-ended', isAnything, { build, exitCode }).catch(() => undefined)
   if (ending.kind === 'not-run') return ending

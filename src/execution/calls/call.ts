@@ -3,7 +3,7 @@ import type { Moment } from '../../cache/cacheable.ts'
 import { namesMatching, Variables } from '../../inputs/variables.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { JobTimes } from './job-log.ts'
-import type { LauncherConnection, LauncherHello } from './launcher-connection.ts'
+import type { ChildRequest, ChildResult, LauncherConnection, LauncherHello } from './launcher-connection.ts'
 
 /** One call of a compiler: by a build, or by the node itself ahead of a build. */
 export interface Call {
@@ -29,10 +29,18 @@ export interface GuessedCall {
   readonly cancelled: AbortSignal
   /** Set during a build. Resolves when that asks for it. */
   readonly asked?: Promise<void>
+  /** Runs a local program under the constraints of its build. Without it, the program is the node's own child. */
+  readonly run?: RunForGuess | undefined
   readonly onText?: (text: EarlyText) => void
   /** Its scan may reuse what another one has seen since then. A change in between only makes the guess useless. */
   readonly scannedAfter?: number
 }
+
+export type RunForGuess = (
+  argv: readonly string[],
+  init: Pick<ChildRequest, 'maxBytes' | 'onOutput'> & { readonly cwd: string; readonly env: readonly string[] },
+  signal: AbortSignal,
+) => Promise<ChildResult | undefined>
 
 /** Source that was preprocessed for a guess. */
 export interface EarlyText {

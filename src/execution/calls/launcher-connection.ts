@@ -5,7 +5,9 @@ import type { StatBatch } from '../../inputs/batch-checks.ts'
 import type { FromLauncher, StreamUse } from '../../protocols/launcher-messages.ts'
 import type { Suspension } from './suspension.ts'
 
-export type LauncherHello = Omit<Extract<FromLauncher, { type: 'hello' }>, 'pid'> & {
+type Hello = Extract<FromLauncher, { type: 'hello' }>
+
+export type LauncherHello = Omit<Hello, 'pid' | 'constraints'> & {
   /** Set if another program, such as strace or proot, traces the launcher. */
   readonly isTraced?: boolean | undefined
 }
@@ -56,6 +58,8 @@ export interface LauncherConnection {
   readonly abandoned?: AbortSignal | undefined
   /** Undefined on Windows. */
   readonly pid?: number | undefined
+  /** Undefined on Windows. */
+  readonly constraints?: Hello['constraints'] | undefined
   /** Undefined if the launcher cannot be watched. */
   readonly suspension?: Suspension | undefined
   /** Has the launcher call `lstat`, in its own view of the files. Undefined if it cannot. */

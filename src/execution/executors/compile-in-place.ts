@@ -46,7 +46,11 @@ export async function compileInPlace(
   }
 }
 
-/** Runs the command as the node's own child. A result that must not be stored has no `readFrom`. */
+/** The same for a guess, under the constraints of its build. */
+export const compileGuess: typeof compileInPlace = (components, job, ...rest) =>
+  compileInPlace({ ...components, runInNode: job.call.guess?.run ?? components.runInNode }, job, ...rest)
+
+/** Runs the command with other output paths. A result that must not be stored has no `readFrom`. */
 async function runRedirected(
   components: CompileInPlaceComponents,
   job: InPlaceJob,

@@ -9,7 +9,7 @@ import type { LauncherCall } from '../calls/call.ts'
 import { type ChildResult, type LauncherConnection, printAll, showsOrder } from '../calls/launcher-connection.ts'
 import { slotFor } from '../calls/suspension.ts'
 import { captureRun, inspected } from './captured-run.ts'
-import { compileInPlace } from './compile-in-place.ts'
+import { compileGuess } from './compile-in-place.ts'
 import type { ExecutorComponents } from './components.ts'
 import type { OpenSteps } from './inner-calls.ts'
 import { Transcript } from './transcript.ts'
@@ -44,7 +44,7 @@ async function runWithoutLauncher(
   const turn = await job.awaitTurn?.()
   if (turn === undefined) return { kind: 'declined', reason }
   const slot = await components.lightSlots.acquire(signal).finally(() => turn.release())
-  const produced = await compileInPlace(components, job, signal, slot).finally(() => slot.release())
+  const produced = await compileGuess(components, job, signal, slot).finally(() => slot.release())
   signal.throwIfAborted()
   if (produced?.readFrom === undefined) return { kind: 'declined', reason }
   await job.onResult?.(produced)

@@ -13,6 +13,7 @@ import type { Demand } from '../../scheduler/placing/demand.ts'
 import type { Dispatcher, DispatchJob } from '../../scheduler/placing/dispatcher.ts'
 import { BATCH_MAX, Batch, isBatchDue } from './batch.ts'
 import { BuildCounts } from './build-counts.ts'
+import type { SpawnerConnection } from './build-spawner.ts'
 import { asGuess, type Candidate, candidateOf, type Seen } from './candidate.ts'
 import { Candidates } from './candidates.ts'
 import { Forecast, type Prediction } from './forecast.ts'
@@ -175,6 +176,11 @@ export class BuildSpeculation {
     return this.#components.cores > 1 && this.#counts.isLongAndSerial
   }
 
+  /** Resolves when the build has no more use for its spawner. */
+  serveSpawner(launcher: SpawnerConnection): Promise<void> {
+    return this.#runner.spawner.serve(launcher, this.#stopping.signal)
+  }
+
   /** A peer may have room now. */
   wake(): void {
     this.#waker.wake()
@@ -196,7 +202,7 @@ export class BuildSpeculation {
         const woken = this.#waker.next()
         const began = clock.now()
         this.#isSaturated = false
-        const isBusy = !this.#hasFailed && (await this.#step())
+        const isBusy = !this.#hasFailed && !this.#runner.spawner.isSuspended && (await this.#step())
         if (isBusy) await this.#yieldToCalls()
         else {
           this.#batch?.close()
@@ -342,8 +348,10 @@ export class BuildSpeculation {
     if (!isHopeful || this.#runner.idleCores.free < 1) return false
     const all = this.#runner.idleCores.fitting([...this.#candidates.open.values()])
     const exists = memoize((directory: string) => treeFiles.stat(directory) !== undefined, PREDICTIONS_MAX)
-    const accepts = ({ id, basis }: Candidate) =>
-      this.guesses.mayAdd(basis, { slots: cores, compiles }) && exists(dirname(id))
+    const accepts = (each: Candidate) =>
+      this.guesses.mayAdd(each.basis, { slots: cores, compiles }) &&
+      this.#runner.obeysBuild(each) &&
+      exists(dirname(each.id))
     const next =
       criticalGuess(all, totalCost(all) / (cores + throughput), accepts) ??
       inBuildOrder(all, this.#forecast.position).find(accepts)
@@ -357,7 +365,8 @@ export class BuildSpeculation {
       const { id, cwd, like } = prediction
       const source = inFolder(cwd, prediction.source)
       const due = this.#candidates.asked.has(id) ? 'no' : this.#outdated.isDue({ source, output: id })
-      if (due === 'no') return undefined
+      // A job whose steps go to peers still runs on this machine.
+      if (due === 'no' || (prediction.isInPool && like.job.policy.sendsSteps)) return undefined
       const staysLocal = prediction.basis === 'neighbours' && !this.#knownFiles.hasSource(source, like)
       if (staysLocal && !like.job.call.options.allCores) return undefined
       this.guesses.expect(id, {

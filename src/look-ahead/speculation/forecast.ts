@@ -10,7 +10,7 @@ import { Obstacles } from './obstacles.ts'
 import { type CompileCommandLine, predictedCall, unwrappedCall } from './predicted-call.ts'
 
 /** A call that a build will probably make. */
-export interface Prediction<Call> extends CompileCommandLine {
+export interface Prediction<Call> extends CompileCommandLine, Pick<ListedCompile, 'isInPool'> {
   /** The call that it is derived from. */
   readonly like: Call
   readonly cwd: string
@@ -190,7 +190,8 @@ export class Forecast<Call extends SeenCall> {
     const distances = new Map(usable.map((example) => [example, distance(example)]))
     const isOwn = (example: Example<Call>) => Number(example.listed.origin === listed.origin)
     usable.sort((a, b) => isOwn(b) - isOwn(a) || (distances.get(a) ?? 0) - (distances.get(b) ?? 0))
-    const common = { order, basis, targetFolder: dirname(this.pathOf(listed.cwd, listed.output)) }
+    const targetFolder = dirname(this.pathOf(listed.cwd, listed.output))
+    const common = { order, basis, targetFolder, ...(listed.isInPool && { isInPool: true }) }
     const derive = (predict: typeof predictedCall, example: Example<Call>) =>
       example.calls.flatMap((like) => {
         const call = predict({ listed: example.listed, call: like }, listed)

@@ -4,6 +4,7 @@ import type { LoadInterest } from '../../scheduler/peers/load-interest.ts'
 import type { Demand } from '../../scheduler/placing/demand.ts'
 import type { Batch } from './batch.ts'
 import type { BuildCounts } from './build-counts.ts'
+import { BuildSpawner } from './build-spawner.ts'
 import { type Candidate, helloOf } from './candidate.ts'
 import type { Candidates } from './candidates.ts'
 import { type GuessedJob, planGuess } from './early-compile.ts'
@@ -51,6 +52,7 @@ export class GuessRunner {
   readonly #components: GuessRunnerComponents
   readonly #build: GuessRunnerInit
   readonly #began: number
+  readonly spawner = new BuildSpawner()
   readonly idleCores: IdleCores
   readonly spareCores: SpareCores
   /** The queued guesses that have not started yet, and those that may run locally. */
@@ -67,17 +69,25 @@ export class GuessRunner {
     this.spareCores = new SpareCores(components.cores)
   }
 
+  /** Whether a compile on this machine would obey what binds the build. Only the build knows when a pool has room. */
+  obeysBuild({ isInPool, like }: Candidate): boolean {
+    return !isInPool && this.spawner.canRunLike(like.job.call)
+  }
+
   /** The queue gives a serial build no local guess, because its user may want one compiler at a time here. */
   mayRunLocally(candidate: Candidate): boolean {
     const { clock, cores } = this.#components
     const own = Math.min(this.#build.counts.mostRunning, cores)
-    return own > 1 && this.local.size < own && deservesLocalCore(candidate, clock.now() - this.#began)
+    const hasRoom = own > 1 && this.local.size < own
+    return hasRoom && this.obeysBuild(candidate) && deservesLocalCore(candidate, clock.now() - this.#began)
   }
 
   /** How many guesses like this one could start on spare cores now. A machine that preprocesses for its peers has none. */
-  spareCoresFor({ basis, like: { job } }: Candidate, peers: readonly PeerId[]): number {
+  spareCoresFor(candidate: Candidate, peers: readonly PeerId[]): number {
+    const { job } = candidate.like
     const spare = Math.min(this.spareCores.count(this.#build.counts.mostRunning), this.#components.freeCores())
-    if (spare <= 0 || basis !== 'goals' || !canUseIdleCore(this.#components, job)) return 0
+    if (spare <= 0 || candidate.basis !== 'goals' || !this.obeysBuild(candidate)) return 0
+    if (!canUseIdleCore(this.#components, job)) return 0
     return peers.some((peer) => needsPreprocessing(job, peer)) ? 0 : spare
   }
 
@@ -150,7 +160,7 @@ export class GuessRunner {
     const { guesses, candidates, counts, outdated, stopping } = this.#build
     const { id, isMaybe, basis } = candidate
     candidates.open.delete(id)
-    const guess = new Guess(this.#components, helloOf(candidate))
+    const guess = new Guess(this.#components, helloOf(candidate), this.spawner.runnerLike(candidate.like.job.call))
     guesses.add(id, guess, basis)
     const job = await guess.planned
     const isUpToDate = isMaybe && !outdated.isOlder(id, job?.action.identity?.description.tree.files ?? [])

@@ -7,7 +7,7 @@ import { outputBytes } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import type { Answered, Attempt, Executor, Job, Outcome, Policy } from '../../contract/action.ts'
-import type { Call } from '../../execution/calls/call.ts'
+import type { Call, RunForGuess } from '../../execution/calls/call.ts'
 import type { JobLog, JobPlace, JobTimes } from '../../execution/calls/job-log.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
 import { GUESSED_LOCALLY } from '../../execution/executors/fallback-executor.ts'
@@ -93,11 +93,12 @@ export class Guess {
   /** Removes it from the running jobs. */
   #unlist: (() => void) | undefined
 
-  constructor(components: GuessComponents, hello: LauncherHello) {
+  constructor(components: GuessComponents, hello: LauncherHello, run?: RunForGuess) {
     this.#components = components
     this.hello = hello
     this.#compile = new EarlyCompile(components, {
       hello,
+      run,
       cancelled: this.#cancelled.signal,
       asked: this.#asked.promise,
       withdrawalOf: (job) => withdrawalOf(components, job),

@@ -8,6 +8,7 @@ import type { CallFiles, Planned } from '../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../execution/calls/call.ts'
 import { placementOf } from '../../execution/executors/retrying-executor.ts'
 import type { Dispatcher } from '../../scheduler/placing/dispatcher.ts'
+import type { SpawnerConnection } from './build-spawner.ts'
 import { BuildSpeculation, type BuildSpeculationComponents } from './build-speculation.ts'
 import { usesPeers } from './early-compile.ts'
 import type { Guess, GuessTotals } from './guess.ts'
@@ -43,6 +44,11 @@ export class Speculator implements Executor {
     const [oldest] = this.#builds.keys()
     if (oldest !== undefined && this.#builds.size >= GUESSED_BUILDS_MAX) this.buildEnded(oldest)
     this.#builds.set(id, new BuildSpeculation(this.#components, command))
+  }
+
+  /** Resolves when the build has no more use for its spawner. */
+  async serveSpawner(id: string, launcher: SpawnerConnection): Promise<void> {
+    await this.#builds.get(id)?.serveSpawner(launcher)
   }
 
   buildEnded(id: string): LookAheadFinding | undefined {

@@ -66,4 +66,13 @@ suite('with --all-cores, a machine without peers or a key', { skip: programsMiss
     const script = `cd ..; make -s -C "$(basename "$OLDPWD")" -f rules.mk -f goals.mk STEPS='a.o pause b.o c.o d.o e.o' objects`
     assert.match(await build(script, 4), /: 5 compiles: 5 here .* 4 started early/)
   })
+
+  test('compiles nothing early that is bound more tightly than `hgbuild`, or that has to wait its turn', async () => {
+    const make = `make -s -f rules.mk -f goals.mk STEPS='${STEMS.map((stem) => `${stem}.o`).join(' ')}' objects`
+    for (const script of [`ulimit -t 300; ${make}`, `echo .NOTPARALLEL: >>goals.mk; ${make}`]) {
+      const earlier = await started()
+      assert.match(await build(script, 0), /: 5 compiles: 5 here /)
+      assert.equal(await started(), earlier, script)
+    }
+  })
 })

@@ -186,6 +186,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
     loadInterest: { during: (work) => work() },
   })
   speculator.buildBegins('1', { words: ['make'], cwd: FOLDER })
+  void speculator.serveSpawner('1', new FakeLauncher([]))
   const run = async (recipe: Recipe) => {
     await cpu.run(recipe.otherMs)
     if (recipe.source === '') return

@@ -33,6 +33,7 @@ const FROM_LAUNCHER: readonly FromLauncher[] = [
   HELLO,
   { ...HELLO, stderrIsTerminal: false, announcesPlace: true, args: [], env: [] },
   { ...HELLO, calledAs: './gcc', realCwd: '/real', utcOffsetSeconds: -3_600, pid: 7, commandTracer: 6 },
+  { ...HELLO, constraints: { niceness: -5, others: 9 } },
   { ...HELLO, record: { name: sha256('call'), crc: 0, failures: [] } },
   {
     ...HELLO,

@@ -19,6 +19,8 @@ export interface ListedCompile {
   readonly origin: object
   /** Whether the options may be wrong, because a conditional of its makefile could not be decided. */
   readonly isUncertain?: boolean
+  /** Whether the build tool limits how many compiles like it run at once, beyond its `-j`. */
+  isInPool?: boolean
   /** The nearest target that needs several compiles, such as a program or a library. */
   group?: string
 }

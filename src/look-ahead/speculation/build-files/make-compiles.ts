@@ -140,7 +140,8 @@ export class MakeCompiles {
         const [source = '', output = '', ...words] = [compile.source, compile.output, ...compile.words].map((word) =>
           this.#reader.interned(word),
         )
-        const listed = { cwd: compile.cwd, source, output, words, origin: this.#origin, isUncertain }
+        const listed: ListedCompile = { cwd: compile.cwd, source, output, words, origin: this.#origin, isUncertain }
+        if (rules.has('.NOTPARALLEL')) listed.isInPool = true
         this.steps.push(listed)
         found.push(listed)
       }

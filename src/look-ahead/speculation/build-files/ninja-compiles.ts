@@ -99,6 +99,7 @@ export class NinjaCompiles {
       const compile = compileIn(command)
       if (compile === undefined) continue
       const listed = this.#reader.listed(compile, this.#origin)
+      if (this.#reader.atOnce(() => this.#valueOf(edge, 'pool', 0)) !== '') listed.isInPool = true
       this.compiles.push(listed)
       found.push([listed])
     }

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path'
 import { messageOf } from '../../../base/errors.ts'
+import type { GuessedCall } from '../../../execution/calls/call.ts'
 import type { ToolComponents } from '../../../execution/planning/components.ts'
 import type { Queries } from '../../../toolchain/queries.ts'
 import { type GroupCommand, type GroupSource, groupCommand, type SharedCommand } from './group-command.ts'
@@ -10,7 +11,7 @@ export type PreprocessorGroupsComponents = Pick<
   'clock' | 'log' | 'random' | 'runInNode' | 'lightSlots'
 > & { readonly queries: Queries }
 
-export interface GroupRequest extends GroupSource {
+export interface GroupRequest extends GroupSource, Pick<GuessedCall, 'run'> {
   readonly toolchain: string
   readonly command: SharedCommand
   /** Resolves when the build waits for it. */
@@ -112,7 +113,7 @@ export class PreprocessorGroups {
       known.texts += 1
       settle(member, { ...result, isSample: known.texts % SAMPLE_EVERY === 2 })
     }
-    const cpuMs = await runGroup(runInNode, { command, sources, onResult }, signal)
+    const cpuMs = await runGroup(sources[0]?.run ?? runInNode, { command, sources, onResult }, signal)
     for (const member of unfinished.splice(0)) if (member.isAsked) settle(member)
     log.debug('a group was preprocessed', { sources: sources.length, served, cpuMs })
     return served

@@ -32,7 +32,7 @@ export async function runInGroup(
   if (groups === undefined || guess?.asked === undefined || !mayGroup(components, call, toolchain, mode)) return alone()
   const { source, dependency } = invocation
   const command = sharedCommand({ ...hello, compiler: hello.calledAs ?? hello.compiler }, invocation, argsFor)
-  const request = { source, dependency, command, toolchain: toolchain.id, asked: guess.asked }
+  const request = { source, dependency, command, toolchain: toolchain.id, asked: guess.asked, run: guess.run }
   const grouped = await groups.processes.preprocess(request, guess.cancelled)
   if (grouped === undefined) return alone()
   const { text, dependencies, isSample } = grouped

@@ -88,7 +88,7 @@ export async function runCompiler(
   const slot = await slotFor(launcher ?? { closed: signal }, lightSlots)
   try {
     return await (launcher?.run({ argv, stdout: 'send', stderr: 'send', maxBytes }) ??
-      runInNode(argv, { cwd: hello.cwd, env: hello.env, maxBytes }, signal))
+      (guess?.run ?? runInNode)(argv, { cwd: hello.cwd, env: hello.env, maxBytes }, signal))
   } finally {
     slot.release()
   }

@@ -178,6 +178,19 @@ suite('a ninja file lists', POSIX, () => {
     )
   })
 
+  test('which compiles are in a pool, by their rule or by themselves', () => {
+    const edges =
+      'build a.o: cc a.c\nbuild b.o: cc b.c\n  pool = heavy\nbuild c.o: big c.c\nbuild d.o: big d.c\n  pool =\n'
+    const text = `${RULES}pool heavy\n  depth = 1\nrule big\n  command = cc -c $in -o $out\n  pool = heavy\n${edges}`
+    const ninja = new NinjaCompiles(new BuildFileReader(projectFiles({ 'build.ninja': text })), FOLDER)
+    finished(ninja.read('build.ninja'))
+    finished(ninja.add([]))
+    assert.deepEqual(
+      ninja.compiles.flatMap(({ isInPool, source }) => (isInPool ? source : [])),
+      ['b.c', 'c.c'],
+    )
+  })
+
   test('what the named targets need, or else everything', () => {
     const text = `${RULES}build a.o: cc a.c\nbuild b.o: cc b.c`
     assert.deepEqual(
