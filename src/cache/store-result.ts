@@ -46,7 +46,8 @@ export function producerOf(
 function originOf(components: StoreResultComponents, made: CompileResult): Origin | undefined {
   const producer = producerOf(components, made)
   const epoch = made.wasCached ? 0 : components.rules.epoch
-  return producer && { id: producer.id, name: producer.name, epoch, replaces: made.replaces === true }
+  const ofWorker = producer?.id !== components.producer.id && { isChecked: true }
+  return producer && { id: producer.id, name: producer.name, epoch, replaces: made.replaces === true, ...ofWorker }
 }
 
 /** Signs a result and writes it to the local store. Resolves to whether the key now has a result. */

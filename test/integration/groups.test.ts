@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, suite, test } from 'node:test'
-import { LATER_WARNINGS } from '../../src/tools/cc/grouped/diagnostic-pragmas.ts'
+import { LATER_WARNINGS } from '../../src/tools/cc/preprocessed/later-warnings.ts'
 import { compareGroups, probeFailure } from '../groups/compare-groups.ts'
 import { writeRandomSources } from '../groups/random-sources.ts'
 import { programsMissing } from '../lab/support.ts'

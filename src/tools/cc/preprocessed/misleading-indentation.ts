@@ -1,77 +1,153 @@
-import type { CompileInvocation } from '../calls/invocation.ts'
-import { argsOf } from '../calls/shared-options.ts'
+import { type Guard, guardsIn, keywordNames } from './guards.ts'
+import type { ReadIncluded } from './kept-pragmas.ts'
+import { closerOf, fileOf, isCode, lineStart, type Region, regionAt, type Token, tokenAfter } from './source-layout.ts'
 
 /**
- * Whether gcc might print `-Wmisleading-indentation` for this preprocessed source if it compiled the original. It switches
- * that warning off at the first line marker, so a worker would never print it, and `-Werror` would pass.
+ * Whether gcc might print `-Wmisleading-indentation` for the source of this text. It switches that warning off at the
+ * first line marker. The rules cover those of its `c-indentation.cc`, and a little more.
  */
-export function hidesMisleadingIndentation({ options }: Pick<CompileInvocation, 'options'>, text: Buffer): boolean {
-  const args = argsOf(options)
-  const named = args.findLast((arg) => /^-W(?:no-|error=)?misleading-indentation$/.test(arg))
-  const isEnabled = named === undefined ? args.some((arg) => ALL.test(arg)) : !named.startsWith('-Wno-')
-  if (!isEnabled || args.includes('-w')) return false
-  return hasSuspectStatement(tokensOf(userCode(text.toString('latin1'), args.includes('-Wsystem-headers'))))
-}
-
-const ALL = /^(?:-W(?:error=)?all|--all-warnings)$/
-
-interface Token {
-  readonly text: string
-  readonly line: number
-  /** The width of the white space that its line begins with. */
-  readonly indent: number
-}
-
-/** The preprocessed source without line markers, and without system headers, about which gcc does not warn. */
-function userCode(text: string, withSystemHeaders: boolean): string {
-  const parts = text.split(/^# \d+ ".*"([ \d]*)$/m)
-  const isSystemHeader = (at: number) => !withSystemHeaders && parts[at - 1]?.includes('3')
-  return parts.filter((_, at) => at % 2 === 0 && !isSystemHeader(at)).join('')
-}
-
-/** Matches a directive, a comment, the start of a line, or a token. */
-const LEXEME =
-  /^[ \t]*#(?:\/\*[\s\S]*?\*\/|\\\r?\n|.)*|\/\*[\s\S]*?\*\/|\/\/.*|\n(?![ \t]*#)([ \t]*)|("(?:\\[\s\S]|[^"\\\n])*"|'(?:\\[\s\S]|[^'\\\n])*'|\w+|\S)/gm
-
-function tokensOf(code: string): readonly Token[] {
-  const tokens: Token[] = []
-  let [line, indent] = [0, 0]
-  for (const [, space, text] of code.matchAll(LEXEME)) {
-    if (space !== undefined) [line, indent] = [line + 1, widthOf(space)]
-    else if (text !== undefined) tokens.push({ text, line, indent })
+export function mayMisleadByIndentation(
+  text: string,
+  regions: readonly Region[],
+  args: readonly string[],
+  read: ReadIncluded,
+): boolean {
+  const named = args.findLast((arg) => /-W(?:no-|error=)?misleading-indentation\b/.test(arg))
+  if (named === undefined ? !args.some((arg) => ALL.test(arg)) : named.includes('-Wno-')) return false
+  const tabWidth = Number(args.findLast((arg) => arg.startsWith(TAB_STOP))?.slice(TAB_STOP.length)) || 8
+  const layout = { tabWidth: tabWidth > TAB_STOP_MAX ? 8 : tabWidth, macros: new Macros(text) }
+  const names = keywordNames('if', 'else', 'for', 'while')
+  // The text has each definition on one line, so only the files show their layout.
+  const definingFiles = new Set<string>()
+  for (const guard of guardsIn(text, names, (at) => regionAt(regions, at)?.isWarnedOf === true)) {
+    const region = regionAt(regions, guard.name.at)
+    if (guard.body.text === '{' || region === undefined) continue
+    if (guard.where === 'directive') definingFiles.add(fileOf(region))
+    else if (isSuspect(text, guard, layout) && isCode(text, region.start, guard.name)) return true
   }
-  return tokens
+  return [...definingFiles].some((file) => {
+    const source = file.startsWith('<') ? '' : read(file)
+    if (source === undefined) return true
+    const original = Buffer.from(source).toString('latin1')
+    const isInMacro = ({ where, body }: Guard) => where === 'directive' && body.text !== '{'
+    return [...guardsIn(original, names, () => true)].some(
+      (guard) => isInMacro(guard) && isSuspect(original, guard, layout) && isCode(original, 0, guard.name),
+    )
+  })
 }
 
-function widthOf(space: string): number {
-  let width = 0
-  for (const character of space) width += character === '\t' ? 8 - (width % 8) : 1
-  return width
+const ALL = /-W(?:error=)?all\b|^--all-warnings$/
+const TAB_STOP = '-ftabstop='
+/** gcc ignores a larger value. */
+const TAB_STOP_MAX = 100
+
+interface Layout {
+  readonly tabWidth: number
+  readonly macros: Macros
 }
 
-/**
- * Looks for an `if`, `else`, `for` or `while` without braces, after which the next statement is on the same line or indented
- * further than the keyword. That covers more than gcc warns about, except where a macro hides the keyword.
- */
-function hasSuspectStatement(tokens: readonly Token[]): boolean {
-  // The keywords whose statement has not ended yet, for each open bracket.
-  const open: Token[][] = [[]]
-  for (const [at, token] of tokens.entries()) {
-    const { text } = token
-    if (GUARDS.has(text)) open.at(-1)?.push(token)
-    else if (text === '(' || text === '{') open.push([])
-    else if ((text === ')' || text === '}') && open.length > 1) open.pop()
-    const guards = open.at(-1) ?? []
-    const next = tokens[at + 1]
-    if (next === undefined || guards.length === 0) continue
-    if (next.text === '{' && (text === ')' || text === 'else')) guards.pop()
-    if ((text !== ';' && text !== '}') || next.text === 'else') continue
-    const looksGuarded = ({ indent }: Token) => next.line === token.line || next.indent > indent
-    // `if (x);` before a block is suspect, too.
-    const isBlock = next.text === '{' && tokens[at - 1]?.text === ')' && guards.at(-1)?.text !== 'else'
-    if (guards.splice(0).some((guard) => next.text !== '}' && (looksGuarded(guard) || isBlock))) return true
+/** Whether a statement without braces is followed by one that looks as if it were guarded too. */
+function isSuspect(text: string, { name, last, body, where }: Guard, { tabWidth, macros }: Layout): boolean {
+  // The guard ends a macro's argument, so that its statement could be anywhere.
+  if (body.text === ')' || body.text === ',') return last !== name
+  const columnOf = (at: number) => widthOf(text.slice(lineStart(text, at), at), tabWidth)
+  const indentAt = (at: number) => widthOf(/^[^\S\n]*/.exec(text.slice(lineStart(text, at), at))?.[0] ?? '', tabWidth)
+  const isBelow = (one: Token, other: Token) => lineStart(text, one.at) > other.at
+  const indent = indentAt(name.at)
+  const mayBeEmpty = () => where === 'directive' || macros.mayBeginWith(body.text, ';')
+  let [openLoops, hasEnded] = [0, false]
+  for (let token = body; token.text !== '' && token.text !== '}' && token.text !== ')'; ) {
+    if (token.text === 'do') openLoops += 1
+    const { end, mayEnd, next } = skipped(text, token, where, macros)
+    token = next
+    const continues = CONTINUATIONS.has(next.text) || (next.text === 'while' && mayEnd && openLoops-- > 0)
+    const isFirst = isBelow(next, end)
+    const isInside = continues || !mayEnd
+    if (isBelow(next, body) && indentAt(next.at) <= indent) {
+      if (mayEnd && !isBelow(end, name) && mayBeEmpty() && macros.mayBeginWith(next.text, '{')) return true
+      // gcc overlooks a line that has only one character.
+      if (isAlone(text, next) && (isInside || !/[;}]/.test(end.text))) continue
+      return false
+    }
+    if (isInside) continue
+    if (isFirst && (columnOf(next.at) === columnOf(body.at) || (!hasEnded && mayBeEmpty()))) return true
+    if (!isFirst && !hasEnded && (isBelow(next, name) || columnOf(name.at) === indent)) return true
+    hasEnded ||= end.text === ';' && !macros.has(body.text)
   }
   return false
 }
 
-const GUARDS: ReadonlySet<string> = new Set(['if', 'else', 'for', 'while', 'switch'])
+const CONTINUATIONS: ReadonlySet<string> = new Set(['', ';', '}', ')', ',', 'else', 'catch'])
+
+/** Passes over a token, a bracket with its contents, or a macro with its arguments. `mayEnd`: a statement may end there. */
+function skipped(text: string, token: Token, where: Guard['where'], macros: Macros) {
+  let end = token.text === '(' || token.text === '{' ? closerOf(text, token, where) : token
+  let next = tokenAfter(text, end, where)
+  // Only a word can be a macro, and in a definition it can be a parameter that stands for a statement.
+  const isMacro = /^\w/.test(token.text) && !CONTINUATIONS.has(next.text) && macros.has(token.text)
+  if (isMacro && next.text === '(') {
+    end = closerOf(text, next, where)
+    next = tokenAfter(text, end, where)
+  }
+  const mayEnd =
+    end.text === ';' ||
+    end.text === '}' ||
+    (isMacro && macros.mayEndStatement(text.slice(token.at, end.at + end.text.length))) ||
+    (where === 'directive' && /^\w/.test(token.text) && /^\w/.test(next.text) && lineStart(text, next.at) > end.at)
+  return { end, mayEnd, next }
+}
+
+function isAlone(text: string, { at }: Token): boolean {
+  return /^\s*\S\r?\n/.test(text.slice(lineStart(text, at), at + 3))
+}
+
+function widthOf(start: string, tabWidth: number): number {
+  let width = 0
+  for (const character of start) width += character === '\t' ? tabWidth - (width % tabWidth) : 1
+  return width
+}
+
+/** All definitions in the output of `gcc -fdirectives-only`. */
+class Macros {
+  readonly #text: string
+  #bodies: Map<string, string[]> | undefined
+
+  constructor(text: string) {
+    this.#text = text
+  }
+
+  has(name: string): boolean {
+    return this.#all().has(name)
+  }
+
+  /** Whether a token's expansion may have this one first. So it may if it is empty, or begins with an argument. */
+  mayBeginWith(token: string, wanted: string): boolean {
+    const firsts = new Set([token])
+    for (const first of firsts)
+      for (const body of /^\w/.test(first) ? (this.#all().get(first) ?? []) : []) {
+        const [, parameters = '', word = ''] = /^(\([^)]*\))?\s*(\w+|\S|)/.exec(body) ?? []
+        const isArgument = word.startsWith('__VA_') || parameters.split(/\W/).includes(word)
+        firsts.add(isArgument ? wanted : word)
+      }
+    return firsts.has(wanted)
+  }
+
+  /** Whether code may expand to a `;` or a `}`. */
+  mayEndStatement(code: string): boolean {
+    const pieces = new Set([code])
+    for (const piece of pieces) {
+      if (/[;}]/.test(piece)) return true
+      for (const word of piece.match(/\w+/g) ?? []) pieces.add(this.#all().get(word)?.join() ?? '')
+    }
+    return false
+  }
+
+  #all(): ReadonlyMap<string, readonly string[]> {
+    if (this.#bodies !== undefined) return this.#bodies
+    const bodies = new Map<string, string[]>()
+    for (const [, name = '', body = ''] of this.#text.matchAll(/\n#define (\w+)(.*)/g))
+      bodies.set(name, [...(bodies.get(name) ?? []), body])
+    this.#bodies = bodies
+    return bodies
+  }
+}

@@ -4,12 +4,14 @@ import { majorVersion } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { hasPreprocessedSource } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
+import { namesAssemblerInput } from './assembler-inputs.ts'
 import { hiddenFromText } from './hidden-from-text.ts'
+import { hidesWarnings } from './hidden-warnings.ts'
 import { type ReadIncluded, withKeptPragmas } from './kept-pragmas.ts'
-import { hidesMisleadingIndentation } from './misleading-indentation.ts'
-import { hidesNullabilityWarnings } from './nullability.ts'
 import { GCC_MINDS_RAW_STRINGS, standsForSource } from './preprocess.ts'
 import { LLVM_KEEPS_FIRST_NAMES, mayRenameHeader } from './renamed-headers.ts'
+import { withSkippedBranches } from './skipped-branches.ts'
+import { lineStart, type Region, regionsOf } from './source-layout.ts'
 
 /** Preprocessed source that is ready to send, or the reason to compile locally. */
 export type ShippableText =
@@ -35,28 +37,30 @@ export function shippableText(
   { version, llvmMajor = majorVersion({ version }), read }: TextOrigin,
 ): ShippableText {
   const bytes = asWritten(asBuffer(output))
-  const holds = (needle: string) => bytes.includes(needle)
-  if (holds('.incbin')) return local('assembler-input')
   const source = bytes.toString('latin1')
+  if (namesAssemblerInput(source)) return local('assembler-input')
   // A compile that names a precompiled header needs an input tree, and does not get here.
   const hidden = hiddenFromText(invocation, { text: source, isUnexpanded: true, precompiled: [] })
   if (hidden !== undefined) return local(hidden.reason === 'option-pragma' ? 'text-unfit' : hidden.reason)
-  if (CLOCK_MACROS.some(holds)) return local('tells-time')
+  if (CLOCK_MACRO.test(source)) return local('tells-time')
   if (hasPreprocessedSource(invocation)) return { kind: 'text', bytes: output }
   // clang's output does not include macros defined on the command line.
-  const defined = (needle: string) => definitions(invocation).some((arg) => arg.includes(needle))
-  if (CLOCK_MACROS.some(defined)) return local('tells-time')
+  const defined = definitions(invocation).join(' ')
+  if (CLOCK_MACRO.test(defined)) return local('tells-time')
   const { method, unfitNames } = FAMILIES[invocation.family].preprocessed
-  if (unfitNames.some((needle) => holds(needle) || defined(needle))) return local('text-unfit')
+  if (unfitNames.some((name) => new RegExp(name).test(source) || defined.includes(name))) return local('text-unfit')
+  const regions = regionsOf(source, invocation.args)
+  if (hidesWarnings(invocation, source, regions, read)) return local('text-unfit')
   if (method === 'rewrite-includes') {
-    if (EMBEDS.test(source)) return local('extra-input')
+    const directive = unfitDirective(source)
+    if (directive !== undefined) return local(directive.includes('embed') ? 'extra-input' : 'text-unfit')
     const mayDiffer =
-      hidesNullabilityWarnings(invocation, source) || (llvmMajor < LLVM_KEEPS_FIRST_NAMES && mayRenameHeader(source))
+      hasOwnLineMarker(source, regions) || (llvmMajor < LLVM_KEEPS_FIRST_NAMES && mayRenameHeader(source))
     return mayDiffer ? local('text-unfit') : { kind: 'text', bytes: output }
   }
   if (majorVersion({ version }) < GCC_MINDS_RAW_STRINGS && isMisread(source)) return local('text-unfit')
-  if (hidesMisleadingIndentation(invocation, bytes)) return local('text-unfit')
-  const whole = withKeptPragmas(bytes, read)
+  const kept = withKeptPragmas(bytes, read)
+  const whole = kept && !invocation.args.includes('-w') ? withSkippedBranches(kept, regions, read) : kept
   const text = whole && standsForSource(invocation) ? withoutPredefined(whole, invocation.source) : whole
   return text === undefined ? local('text-unfit') : { kind: 'text', bytes: text }
 }
@@ -66,6 +70,30 @@ function asWritten(bytes: Buffer): Buffer {
   const first = bytes.subarray(0, bytes.indexOf('\n') + 1).toString('latin1')
   if (!/^# \d+ ".*"\r\n$/.test(first)) return bytes
   return Buffer.from(bytes.toString('latin1').replaceAll('\r\n', '\n'), 'latin1')
+}
+
+/**
+ * clang leaves `#embed` to the compile, which would lack the file. Its line markers undo a `#line`, so that `__LINE__` and
+ * `__FILE__` would be wrong.
+ */
+function unfitDirective(text: string): string | undefined {
+  const found = [...text.matchAll(UNFIT_DIRECTIVE)]
+  return found.find(({ index }) => text.slice(lineStart(text, index), index).trim() === '')?.[0]
+}
+
+/** With `^`, the search would take several times as long. */
+const UNFIT_DIRECTIVE = /#[ \t]*(?:embed\b|line[ \t]+\w+[ \t]*(?:"|\w*\r?\n|\/[*/])|\d+[ \t]*\r?\n)/g
+
+/** The same for GNU's form of `#line`. clang's own markers follow a directive, and name another file only with a flag. */
+function hasOwnLineMarker(text: string, regions: readonly Region[]): boolean {
+  const isOwn = ({ start, marker, step }: Region, at: number) => {
+    const previous = regions[at - 1]?.marker
+    if (previous === undefined || step === 'returns' || previous.includes('"<built-in>"')) return false
+    const end = start - marker.length - 1
+    if (text[end - 1] !== '/' && !/^\s*#|\*\/\s*$/.test(text.slice(lineStart(text, end), end))) return true
+    return step === undefined && !previous.includes(marker.slice(marker.indexOf('"'), marker.lastIndexOf('"') + 1))
+  }
+  return regions.some(isOwn)
 }
 
 /** Whether the source has raw strings or digit separators, which an old `gcc -fdirectives-only` misreads. */
@@ -86,11 +114,8 @@ function definitions({ options }: CompileInvocation): readonly string[] {
   return options.filter(({ stage }) => stage === 'macro').flatMap(({ args }) => args)
 }
 
-/** clang leaves this directive to the compile, which would lack the file. */
-const EMBEDS = /^[ \t]*#[ \t]*embed\b/m
-
 /** On a worker, these would expand using the worker's clock, time zone and file modification time. */
-const CLOCK_MACROS = ['__TIME__', '__DATE__', '__TIMESTAMP__']
+const CLOCK_MACRO = /__(?:TIME|DATE|TIMESTAMP)__/
 
 /**
  * Removes the predefined macros at the start of `gcc -fdirectives-only` output, since the worker's compiler defines

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { hidesNullabilityWarnings } from '../../../../../src/tools/cc/preprocessed/nullability.ts'
+import type { CompileInvocation } from '../../../../../src/tools/cc/calls/invocation.ts'
+import { hidesWarnings } from '../../../../../src/tools/cc/preprocessed/hidden-warnings.ts'
+import { regionsOf } from '../../../../../src/tools/cc/preprocessed/source-layout.ts'
+
+function hidesNullabilityWarnings(call: Pick<CompileInvocation, 'args' | 'language'>, text: string): boolean {
+  return hidesWarnings({ ...call, family: 'clang' }, text, regionsOf(text, call.args), () => undefined)
+}
 
 const ANNOTATED = 'void f(int *_Nonnull p);\n'
 const inHeader = (flags: string) => `# 1 "a.m"\n# 1 "a.h" ${flags}\n${ANNOTATED}# 2 "a.m" 2\n`

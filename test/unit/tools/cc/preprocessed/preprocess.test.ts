@@ -78,6 +78,8 @@ int x;
 # 2 "a.c" 2
 `
   const FILES: Readonly<Record<string, string>> = {
+    'a.c': '#include "a.h"',
+    'a.h': 'int x;',
     'once.h': '#define B_H\n#pragma once\nint y;\n',
     'system.h': '#pragma GCC system_header\nint y;\n',
     'macros.h': '#pragma push_macro("X")\n#undef X\n  #  pragma pop_macro ("X") // back\n        \nint y;\n',
@@ -93,11 +95,17 @@ int x;
 
   test("gcc's text is cut to the source, with what the C library says", () => {
     const expected = `#define __STDC_IEC_559__ 1\n# 1 "a.c"\n# 1 "a.h" 1\nint x;\n# 2 "a.c" 2\n`
-    assert.equal(sent('gcc -DX -c a.c', GCC_TEXT), expected)
+    assert.equal(sent('gcc -w -DX -c a.c', GCC_TEXT), expected)
+  })
+
+  test("gcc's text gets the project's files as branches that are not taken, for their warnings", () => {
+    const copyOf = (name: string) => `#if 0\n${FILES[name]}\n\n#endif\n# 1 "${name}"\n`
+    const expected = `# 1 "a.c"\n${copyOf('a.c')}# 1 "a.h" 1\n${copyOf('a.h')}int x;\n# 2 "a.c" 2\n`
+    assert.equal(sent('gcc -c a.c', GCC_TEXT), `#define __STDC_IEC_559__ 1\n${expected}`)
   })
 
   test("gcc's text is sent whole where the compile is told that it is preprocessed", () => {
-    assert.equal(sent('gcc -pedantic -c a.c', GCC_TEXT), GCC_TEXT)
+    assert.equal(sent('gcc -w -pedantic -c a.c', GCC_TEXT), GCC_TEXT)
   })
 
   test('a text that looks otherwise is not cut', () => {
@@ -141,9 +149,9 @@ int x;
   test('macros are put away and come back where gcc did that without a word', () => {
     const kept = '# 1 "macros.h" 1\n       \n#undef X\n           \n# 3 "macros.h"\n#undef X\n        \nint y;\n'
     const expected = '#pragma push_macro("X")\n#undef X\n#pragma pop_macro ("X")\n# 3 "macros.h"\n\n        \nint y;\n'
-    assert(String(sent('gcc -c a.c', GCC_TEXT + kept)).endsWith(expected))
+    assert(String(sent('gcc -w -c a.c', GCC_TEXT + kept)).endsWith(expected))
     const onWindows = '# 1 "C:\\\\inc\\\\macros.h" 1\n       \nint y;\n'
-    assert.match(String(sent('gcc -c a.c', GCC_TEXT + onWindows)), /\n#pragma push_macro\("X"\)\nint y/)
+    assert.match(String(sent('gcc -w -c a.c', GCC_TEXT + onWindows)), /\n#pragma push_macro\("X"\)\nint y/)
   })
 
   test('line ends that Windows has put in are taken out again', () => {
@@ -163,7 +171,7 @@ int x;
   })
 
   test('never what the assembler would include', () => {
-    const text = '__asm__(".incbin \\"data.bin\\"");'
+    const text = '__asm__(".INCBIN \\"data.bin\\"");'
     for (const line of ['gcc -c a.c', 'clang -c a.c', 'gcc -c a.i']) {
       assert.deepEqual(sent(line, text), { kind: 'local', reason: 'assembler-input' })
     }
