@@ -11,6 +11,8 @@ import { compilersRoots } from './wrappers/compilers-root.ts'
 export interface Belonging {
   readonly path: string
   readonly what: string
+  /** Set if the user's nodes in other state directories use it too. */
+  readonly isShared?: true
 }
 
 export interface BelongingsInit {
@@ -29,21 +31,30 @@ export interface BelongingsInit {
 export function belongings({ stateDirectory, env, userHome, userId }: BelongingsInit): readonly Belonging[] {
   const named = env.XDG_CACHE_HOME ?? ''
   const cache = isAbsolute(named) ? named : join(userHome ?? '/', '.cache')
-  const runtime = new Set(['/tmp', env.TMPDIR || '/tmp'].map((folder) => join(folder, `hybridgrid-${userId}`)))
-  const own = [privateFolder(stateDirectory), ...compilersRoots(privateFolder(stateDirectory)), 'slots'].map((path) =>
+  const runtime = runtimeFolders(env, userId)
+  const own = [privateFolder(stateDirectory), `${privateFolder(stateDirectory)}-compilers`].map((path) =>
     basename(path),
   )
+  const shared = [
+    { path: join(cache, 'hybridgrid'), what: 'programs built for this machine' },
+    ...runtime.map((folder) => ({ path: join(folder, 'slots'), what: 'the locks of builds without a node' })),
+  ]
   const all = [
     ...['mesh.key', 'auto-mesh.key'].map((name) => ({ path: join(stateDirectory, name), what: 'the mesh key' })),
     ...oursIn(stateDirectory, (name) => !env.HG_HOME || isState(name), 'settings, identity, logs, cache'),
     ...compilersRoots(stateDirectory)
       .filter((path) => ![stateDirectory, dirname(privateFolder(stateDirectory))].includes(dirname(path)))
       .map((path) => ({ path, what: 'compiler wrappers' })),
-    { path: join(cache, 'hybridgrid'), what: 'programs built for this machine' },
-    ...[...runtime].flatMap((folder) => oursIn(folder, (name) => own.includes(name), 'sockets and locks')),
+    ...runtime.flatMap((folder) => own.map((name) => ({ path: join(folder, name), what: 'sockets and wrappers' }))),
+    ...shared.map((each) => ({ ...each, isShared: true as const })),
   ]
   const isFirst = ({ path }: Belonging, at: number) => all.findIndex((each) => each.path === path) === at
   return all.filter(isFirst).filter(({ path }) => existsSync(path))
+}
+
+/** The temporary directories that all nodes of a user share. */
+export function runtimeFolders(env: BelongingsInit['env'], userId: number): readonly string[] {
+  return ['/tmp', env.TMPDIR || '/tmp'].map((folder) => join(folder, `hybridgrid-${userId}`))
 }
 
 /** The whole directory if it holds only our files; otherwise just our entries in it. */

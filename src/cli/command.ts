@@ -33,8 +33,6 @@ export interface Command {
   readonly trailing?: string
   /** Whether stdout has text that is not ours, such as a compiler's messages, in which `hg` must not be renamed. */
   readonly verbatim?: true
-  /** Whether it reports on builds. It then starts the node if the last build has not needed one. */
-  readonly followsBuild?: true
   readonly flags: readonly Flag[]
   run(call: CommandCall, context: Context): Promise<ExitCode>
 }

@@ -3,7 +3,7 @@ import type { Command, CommandSections, Context } from './command.ts'
 import { type CommandName, namingTerminal } from './command-name.ts'
 import { EXIT, type ExitCode, printError } from './exit-codes.ts'
 import { commandHelp, commandList, groupHelp, mainHelp } from './help.ts'
-import { startDeferredNode } from './nodes/deferred-node.ts'
+import { withDeferredNode } from './nodes/deferred-node.ts'
 import { isFrozenStatus, otherVersionNotice } from './nodes/other-version.ts'
 import { installedFolder, packageVersion } from './package-folder.ts'
 import { findCommand, parseCall } from './parse-command.ts'
@@ -43,11 +43,8 @@ export async function runHg(
       return EXIT.ok
     }
     const isVerbatim = call.flags.json === true || found.command.verbatim === true
-    if (found.command.followsBuild) await startDeferredNode(context)
-    const exit = await found.command.run(call, {
-      ...context,
-      terminal: isVerbatim ? terminal : namingTerminal(terminal, name, ['out', 'raw']),
-    })
+    const own = { ...context, terminal: isVerbatim ? terminal : namingTerminal(terminal, name, ['out', 'raw']) }
+    const exit = await withDeferredNode(context, () => found.command.run(call, own))
     await warnAboutOtherVersion({ ...context, terminal }, found.command)
     return exit
   } catch (error) {

@@ -10,6 +10,7 @@
 #define COMMAND_TRACER_NAME "hg-command"
 #define COMPILER_VARIABLE "HG_LINK_COMPILER"
 #define DEFAULT_PATH "/usr/local/bin:/usr/bin:/bin"
+#define DEFERRED_NODE_FILE "starting/deferred-node"
 #define ENDED_BUILD "ended-build"
 #define EXIT_NOT_FOUND 127
 #define EXIT_NOT_RUNNABLE 126
@@ -43,7 +44,7 @@
 #define TERMINALS_VARIABLE "HG_CAPTURED_TERMINALS"
 #define TRACED_VIEW " traced"
 #define TRAPS_VARIABLE "HG_TRAPPED_IMPORTS"
-#define VOLATILE_VARIABLES {"_", "PWD", "OLDPWD", "SHLVL", "HG_TERMINAL_COLUMNS", NULL}
+#define VOLATILE_VARIABLES {"_", "PWD", "OLDPWD", "SHLVL", "HG_TERMINAL_COLUMNS", "__CF_USER_TEXT_ENCODING", NULL}
 #define WRAPPER_MARK "hg-stands-in"
 #define LAUNCHER_CHILDREN_MAX 8
 #define LAUNCHER_FILES_MAX 64

@@ -98,9 +98,10 @@ static bool reach_node(void) {
   return false;
 }
 
+/* macOS also reports a child that has only stopped. */
 static bool has_ended(pid_t build) {
   siginfo_t end = {0};
-  return waitid(P_PID, (id_t)build, &end, WEXITED | WNOHANG | WNOWAIT) < 0 || end.si_pid != 0;
+  return waitid(P_PID, (id_t)build, &end, WEXITED | WNOHANG | WNOWAIT) < 0 || (end.si_pid != 0 && end.si_code != CLD_STOPPED);
 }
 
 bool await_node(pid_t build) {

@@ -27,6 +27,8 @@ int open_start_fifo(const char *build, bool may_go_ahead) {
   mkdir(in_state_directory(STARTING_FOLDER), 0700);
   if (mkfifo(path, 0600) < 0) return -1;
   own_path = path;
+  int deferred = open(in_state_directory(DEFERRED_NODE_FILE), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+  if (deferred >= 0) close(deferred);
   /* As a writer, we keep it from reaching its end between two calls. */
   reader = private_descriptor(open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC));
   if (reader < 0) close_start_fifo();

@@ -1,3 +1,5 @@
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { type AgentComponents, serveLauncher } from '../agent/agent.ts'
 import { AgentServer } from '../agent/agent-server.ts'
 import type { BuildStarter } from '../agent/build-launcher.ts'
@@ -7,9 +9,10 @@ import type { Slots } from '../base/async/slots.ts'
 import { drainEvents } from '../base/clock.ts'
 import { fields, word } from '../base/data/shape.ts'
 import { fileView } from '../base/files/file-view.ts'
+import { ifThere } from '../base/files/if-there.ts'
 import type { SyncFiles } from '../base/files/sync-files.ts'
 import { temporaryFolder } from '../base/files/temporary-folder.ts'
-import { BUILD_SPAWNER_OPTION } from '../base/launcher/launcher-constants.ts'
+import { BUILD_SPAWNER_OPTION, DEFERRED_NODE_FILE } from '../base/launcher/launcher-constants.ts'
 import { PART_QUERY } from '../base/launcher/record-constants.ts'
 import { INPUT_WATCHES_REST_MS } from '../base/limits/idle-limits.ts'
 import { FolderEvents } from '../cache/inputs/folder-events.ts'
@@ -187,6 +190,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   stops.add(() => parts.builds.stop())
   stops.add(() => server.stop())
   await server.start()
+  ifThere(() => rmSync(join(stateDirectory, DEFERRED_NODE_FILE)))
   repeats.start(server.folder)
   const forget = () => {
     tools.forget()

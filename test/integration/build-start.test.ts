@@ -128,12 +128,25 @@ test('a build with nothing to do starts neither Node.js nor a node', { skip }, a
   const desk = await new Desk(context).rest()
   const [plain, ours] = [await desk.build([]), await desk.build()]
   assert.deepEqual(ours, { isNative: true, said: 'hybridgrid: no compiles', seen: plain.seen })
-  assert.deepEqual(readdirSync(join(desk.home, 'starting')), [])
+  assert.deepEqual(readdirSync(join(desk.home, 'starting')), ['deferred-node'])
   assert.equal(existsSync(join(desk.home, 'start.lock')) || desk.hasNode, false)
   const unread = `${join(BIN, 'hgbuild')} make -s 2>&1 | true; exit \${PIPESTATUS[0]}`
   assert.equal((await runCommand(['bash', '-c', unread], { cwd: desk.cwd, env: desk.env })).exitCode, 0)
   assert.equal((await desk.build()).isNative, true)
   await desk.hg('stats')
+})
+
+test('after a build that needed no node, the commands of hg work as if it had started one', {
+  skip,
+}, async (context) => {
+  const desk = await new Desk(context).rest()
+  const status = () => runCommand([join(BIN, 'hg'), 'node', 'status'], { env: desk.env })
+  assert.equal((await status()).exitCode, 3)
+  for (const commands of [['peers', 'node stop'], ['node stop'], ['cache stats', 'node status', 'node stop']]) {
+    assert.deepEqual([(await desk.build()).isNative, desk.hasNode], [true, false])
+    for (const command of commands) await desk.hg(...command.split(' '))
+    assert.equal((await status()).exitCode, 3, `after ${commands}`)
+  }
 })
 
 for (const [name, source] of [

@@ -55,6 +55,15 @@ test('a service is installed, may be installed again, starts a node by itself, a
   assert.deepEqual(called(), [])
 
   await hg('service', 'install')
+  const shared = join(env.HOME, '.cache/hybridgrid')
+  mkdirSync(shared, { recursive: true })
+  const other = { ...env, HG_HOME: join(env.HOME, 'other'), XDG_CACHE_HOME: join(env.HOME, '.cache') }
+  const { exitCode, stdout } = await runCommand([join(BIN, 'hg'), 'uninstall', '--yes'], { env: other })
+  assert.deepEqual(
+    [exitCode, stdout, existsSync(unit), existsSync(shared)],
+    [0, '', true, true],
+    'other nodes keep theirs',
+  )
   assert.match(await hg('uninstall', '--yes'), /hybridgrid\.service +the service$/m)
   assert.deepEqual([existsSync(unit), existsSync(env.HG_HOME)], [false, false])
 })

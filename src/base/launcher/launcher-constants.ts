@@ -19,7 +19,10 @@ export const STARTED_BUILD = 'started-build'
 /** Length of the random ID that identifies a build on its node. */
 export const BUILD_ID_BYTES = 8
 /** Variables that change between commands in one shell and do not affect how a build is started. */
-export const VOLATILE_VARIABLES: readonly string[] = ['_', 'PWD', 'OLDPWD', 'SHLVL', 'HG_TERMINAL_COLUMNS']
+export const VOLATILE_VARIABLES: readonly string[] = [
+  ...['_', 'PWD', 'OLDPWD', 'SHLVL', 'HG_TERMINAL_COLUMNS'],
+  '__CF_USER_TEXT_ENCODING', // On macOS, CoreFoundation sets it while Node.js loads.
+]
 /** How long a build waits for a node to start. Most take a second, and a longer wait would cost more than it saves. */
 export const NODE_START_MS = 15_000
 /** A call that took no longer than this would end before a node has started. */
@@ -27,6 +30,8 @@ export const QUICK_CALL_MAX_MS = 500
 export const NODE_STARTING = 'while the node was starting'
 /** The directory for the FIFOs of builds that no node knows of yet. It is in the state directory. */
 export const STARTING_FOLDER = 'starting'
+/** Exists from the start of such a build until a node has started, or the user has asked to stop it. */
+export const DEFERRED_NODE_FILE = 'starting/deferred-node'
 
 /** The recursion guard, set for everything a launcher starts: a colon-separated list of the compilers found so far. */
 export const GUARD_VARIABLE = 'HG_LAUNCHER_ACTIVE'

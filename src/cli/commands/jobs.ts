@@ -21,7 +21,6 @@ export const jobs: Command = {
     { name: 'from', shape: 'value', usage: '--from NAME', help: 'list the objects that machine compiled, by build' },
     JSON_FLAG,
   ],
-  followsBuild: true,
   run: async ({ flags }, { ask, clock, env, terminal }) => {
     if (typeof flags.from === 'string') {
       const objects = await ask('produced-by', isProducedObjectList, { machine: flags.from })

@@ -2,6 +2,7 @@ import { ifThere } from '../../base/files/if-there.ts'
 import { isAnything, isSilence } from '../agent-client.ts'
 import type { Command, Context } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'
+import { cancelDeferredNode } from '../nodes/deferred-node.ts'
 import { type FrozenStatus, isFrozenStatus } from '../nodes/other-version.ts'
 import { hasEnded } from '../nodes/processes.ts'
 import { startingNode } from '../nodes/starting-node.ts'
@@ -18,6 +19,7 @@ export const nodeStop: Command = {
   notes: 'Your next `hgbuild` starts it again. To stop compiling for other machines, use `hg pause`.',
   flags: [],
   run: async (_call, context) => {
+    const wasDeferred = cancelDeferredNode(context)
     let ended: string | undefined
     for (;;) {
       const status = await withRetries(context, () => context.ask('status', isFrozenStatus))
@@ -27,8 +29,10 @@ export const nodeStop: Command = {
       if (status !== undefined) break
       // That process may have been `--detach` and have spawned the node already, so look again.
     }
-    if (ended === undefined) throw noNode()
-    context.terminal.err(`${ended} has ended\n`)
+    if (ended === undefined && !wasDeferred) throw noNode()
+    context.terminal.err(
+      ended === undefined ? 'the last build needed no node, so none is running\n' : `${ended} has ended\n`,
+    )
     return EXIT.ok
   },
 }

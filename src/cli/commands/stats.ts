@@ -18,7 +18,6 @@ export const statsCommand: Command = {
     { name: 'all', shape: 'switch', usage: '--all', help: 'since hybridgrid was installed' },
     JSON_FLAG,
   ],
-  followsBuild: true,
   run: async ({ flags }, { ask, clock, env, terminal }) => {
     const days = flags.today === true ? 1 : flags.week === true ? 7 : undefined
     const from = days === undefined ? undefined : firstDayOf(days, clock.wallTime())

@@ -1,14 +1,16 @@
-import { existsSync, realpathSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync, rmdirSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { messageOf } from '../../base/errors.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { userHome } from '../../base/state/state-folder.ts'
 import { databaseHome } from '../../base/system/user-home.ts'
-import { belongings } from '../belongings.ts'
+import { belongings, runtimeFolders } from '../belongings.ts'
 import type { Command, Context } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { installedFolder } from '../package-folder.ts'
-import { localServicePlan, removeService, serviceState } from '../service/service.ts'
+import { nodeProgram } from '../service/node-program.ts'
+import { localServicePlan, removeService } from '../service/service.ts'
+import type { ServicePlan } from '../service/service-plan.ts'
 import { textTable } from '../terminal/text-table.ts'
 import { nodeStop } from './node-stop.ts'
 
@@ -31,22 +33,28 @@ export const uninstall: Command = {
     const isSure = flags.yes === true
     const inputs = { platform: process.platform, env, homeFolder: databaseHome() }
     const service = localServicePlan(context, 'user')
+    const own = service !== undefined && isServiceOf(service, context) ? service : undefined
+    const userId = process.geteuid?.() ?? 0
+    const all = belongings({ stateDirectory, env, userHome: userHome(inputs), userId })
     const found = [
-      ...(service !== undefined && (await serviceState(service, context)).installed
-        ? [{ path: service.file, what: 'the service' }]
-        : []),
-      ...belongings({ stateDirectory, env, userHome: userHome(inputs), userId: process.geteuid?.() ?? 0 }),
+      ...(own === undefined ? [] : [{ path: own.file, what: 'the service' }]),
+      ...all.filter(({ isShared }) => !isShared || !env.HG_HOME),
     ]
     terminal.out(textTable(found.map(({ path, what }) => [path, what])))
+    const left = all.filter((each) => !found.includes(each)).map(({ path }) => path)
+    if (own === undefined && service !== undefined && existsSync(service.file)) left.push(service.file)
+    for (const path of left) terminal.err(`${path} stays, because a node with another HG_HOME may need it\n`)
     if (!isSure) {
       terminal.err(
         found.length === 0 ? 'nothing is left to remove\n' : 'run `hg uninstall --yes` to remove all of this\n',
       )
       return EXIT.ok
     }
-    if (service !== undefined) await removeService(service, context)
+    if (own !== undefined) await removeService(own, context)
     await endNode(context)
     const failures = found.flatMap(({ path }) => remove(path))
+    // This fails while other nodes have files there.
+    for (const folder of runtimeFolders(env, userId)) ifThere(() => rmdirSync(folder))
     if (failures.length > 0) throw new CommandError(EXIT.failed, failures.join('\n'), 'remove these by hand')
     terminal.err(`removed; to remove the package itself, ${removalHint(installedFolder(context))}\n`)
     terminal.err(
@@ -54,6 +62,13 @@ export const uninstall: Command = {
     )
     return EXIT.ok
   },
+}
+
+/** Whether the service is installed, and with the same `HG_HOME` as this command has. */
+function isServiceOf({ file, description }: ServicePlan, context: Context): boolean {
+  const homeIn = (text: Buffer) => /\bHG_HOME[=<].*/.exec(text.toString())?.[0]
+  const installed = ifThere(() => readFileSync(file))
+  return installed !== undefined && homeIn(installed) === homeIn(description(nodeProgram([], context)))
 }
 
 /** Stops the node of this state directory, if one is running. */

@@ -23,7 +23,6 @@ export const why: Command = {
   summary: 'explain the last build’s duration, or where a file was compiled and why',
   argument: '[FILE]',
   flags: [JSON_FLAG],
-  followsBuild: true,
   run: async (call, context) => {
     const { argument, flags } = call
     const { ask, clock, cwd, env, terminal } = context

@@ -11,6 +11,9 @@ Object.defineProperty(process, 'arch', { value: 'arm64' })
 const SYSTEM = { platform: 'darwin', arch: 'arm64', machine: 'arm64', type: 'Darwin', release: '24.5.0' }
 for (const [name, value] of Object.entries(SYSTEM)) os[name] = () => value
 
+// CoreFoundation sets this while Node loads.
+process.env.__CF_USER_TEXT_ENCODING ??= '0x1F5:0x0:0x0'
+
 // Hides the load of other tests: without /proc, as on a Mac, a node takes its load from `os.cpus()`.
 if (process.env.SIMULATED_LOAD === 'idle') {
   const [cores, read] = [os.cpus(), fs.readFileSync]
