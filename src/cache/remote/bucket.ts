@@ -6,11 +6,24 @@ export interface Bucket {
   resolve(signal: AbortSignal): Promise<ResolvedAccess>
   /** Resolves to undefined if there is no such object, and to `too-large` as soon as it exceeds `maxBytes`. */
   get(name: string, maxBytes: number, signal: AbortSignal): Promise<Uint8Array | 'too-large' | undefined>
-  /** Creates or replaces an object. Readers see the whole of one version. */
-  put(name: string, bytes: Uint8Array, signal: AbortSignal): Promise<void>
+  /** The same, with the version that `put` can be told to replace. */
+  getVersion(name: string, maxBytes: number, signal: AbortSignal): Promise<ObjectVersion>
+  /**
+   * Creates or replaces an object. Readers see the whole of one version. With `replaces`, it resolves to `changed` if the
+   * server finds that the object is no longer that version.
+   */
+  put(name: string, bytes: Uint8Array, signal: AbortSignal, replaces?: Replaced): Promise<'changed' | undefined>
   /** Closes the connections. Requests in flight fail. */
   close(): void
 }
+
+export interface ObjectVersion {
+  readonly content: Uint8Array | 'too-large' | undefined
+  /** Null if there is no such object, and undefined if the server names none. */
+  readonly etag: string | null | undefined
+}
+
+export type Replaced = ObjectVersion['etag']
 
 export interface ResolvedAccess {
   /** An endpoint's URL, or the part of AWS within which a bucket's name is unique. */

@@ -182,17 +182,23 @@ export class RemoteCache {
   /** Undefined if the bucket has no valid one. Never rejects. */
   async fetchPack(name: Sha256Hex): Promise<SignedPack | undefined> {
     if (this.#isStopped || this.#bucket.isPaused('download')) return undefined
-    const bytes = await this.#tasks.track(this.#bucket.get(packObjectName(name), PACK_ENTRY_MAX_BYTES))
+    return this.#verifyPack(name, await this.#tasks.track(this.#bucket.get(packObjectName(name), PACK_ENTRY_MAX_BYTES)))
+  }
+
+  async #verifyPack(name: Sha256Hex, bytes: unknown): Promise<SignedPack | undefined> {
     return bytes instanceof Uint8Array ? verifyPackEntry(this.#components, name, decodePortableEntry(bytes)) : undefined
   }
 
   /** Queues a pack. `merge` gets the one that the bucket has by then, and returns what is to replace it, if anything. */
   uploadPack(name: Sha256Hex, merge: (earlier: SignedPack | undefined) => Uint8Array | undefined): void {
     if (!this.isWritable) return
-    this.#uploads.add(packObjectName(name), async () => {
-      const bytes = merge(await this.fetchPack(name))
+    const merged = async (earlier: unknown) => {
+      const bytes = merge(await this.#verifyPack(name, earlier))
       return bytes && this.#components.encodePack([name, bytes])
-    })
+    }
+    this.#uploads.add(packObjectName(name), () =>
+      this.#bucket.update(packObjectName(name), PACK_ENTRY_MAX_BYTES, merged),
+    )
   }
 
   /** Resolves when everything is uploaded, or when uploads keep failing. */

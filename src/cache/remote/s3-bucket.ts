@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { untilAborted } from '../../base/async/until-aborted.ts'
-import { type Bucket, type ResolvedAccess, StorageError } from './bucket.ts'
+import { type Bucket, type ObjectVersion, type ResolvedAccess, StorageError } from './bucket.ts'
 import type { S3BucketInit } from './s3/s3-client.ts'
 import type { Operation, Request, ThreadAnswer } from './s3/s3-thread.ts'
 import { STORAGE_VARIABLES } from './storage-environment.ts'
@@ -18,8 +18,9 @@ export async function openS3Bucket(init: S3BucketInit): Promise<Bucket> {
   }
   return {
     resolve: (signal) => ask<ResolvedAccess>('resolve', signal),
-    get: (name, maxBytes, signal) => ask({ name, maxBytes }, signal),
-    put: (name, bytes, signal) => ask({ name, bytes }, signal),
+    get: async (name, maxBytes, signal) => (await ask<ObjectVersion>({ name, maxBytes }, signal)).content,
+    getVersion: (name, maxBytes, signal) => ask({ name, maxBytes }, signal),
+    put: (name, bytes, signal, replaces) => ask({ name, bytes, replaces }, signal),
     close: () => thread.close(),
   }
 }

@@ -9,8 +9,11 @@ import {
 } from '../../base/limits/storage-limits.ts'
 import type { WatchedBucket } from './watched-bucket.ts'
 
-/** Produces an object's content when its turn comes, or undefined if there is no longer anything to upload. */
-export type Content = () => Promise<Uint8Array | undefined>
+/**
+ * Produces an object's content when its turn comes, or undefined if there is no longer anything to upload. It may also
+ * upload the object itself, and resolve to whether that worked.
+ */
+export type Content = () => Promise<Uint8Array | boolean | undefined>
 
 interface Upload {
   readonly content: Content
@@ -109,8 +112,8 @@ export class UploadQueue {
 
   async #send(name: string, { content, failures, failedAfter }: Upload): Promise<void> {
     const bytes = await content().catch(() => undefined) // Without the memory to compress it, it is left out.
-    const isDone = bytes === undefined || (await this.#components.bucket.put(name, bytes))
-    if (isDone && bytes !== undefined) this.#succeeded += 1
+    const isDone = bytes instanceof Uint8Array ? await this.#components.bucket.put(name, bytes) : bytes !== false
+    if (isDone && bytes instanceof Uint8Array) this.#succeeded += 1
     if (!isDone && !this.#waiting.has(name)) {
       // A failure during an outage says nothing about this object.
       const counted = failedAfter === this.#succeeded ? failures : failures + 1

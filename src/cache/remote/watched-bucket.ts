@@ -12,7 +12,15 @@ import {
   STORAGE_UPLOAD_MIN_BYTES_PER_MS,
 } from '../../base/limits/storage-limits.ts'
 import type { Logger } from '../../base/log.ts'
-import { type Bucket, isExpiry, type ResolvedAccess, STORAGE_FAILURES, StorageError } from './bucket.ts'
+import {
+  type Bucket,
+  isExpiry,
+  type ObjectVersion,
+  type Replaced,
+  type ResolvedAccess,
+  STORAGE_FAILURES,
+  StorageError,
+} from './bucket.ts'
 
 export const STORAGE_PROBLEMS = [
   ...STORAGE_FAILURES,
@@ -40,6 +48,9 @@ export interface WatchedBucketComponents {
   /** Loads the client library and finds the credentials. */
   readonly open: () => Promise<Bucket>
 }
+
+/** The next attempt has no condition, because some servers reject every one, and some credentials cannot read. */
+const CONFLICTS_MAX = 4
 
 type Direction = 'download' | 'upload'
 
@@ -135,13 +146,39 @@ export class WatchedBucket {
 
   /** Resolves to whether the object was stored. */
   async put(name: string, bytes: Uint8Array): Promise<boolean> {
+    return (await this.#write(name, bytes, undefined)) !== 'failed'
+  }
+
+  /** Replaces an object with what `merge` makes of it, if anything. Resolves to false if that has to be tried again. */
+  async update(
+    name: string,
+    maxBytes: number,
+    merge: (earlier: ObjectVersion['content']) => Promise<Uint8Array | undefined>,
+  ): Promise<boolean> {
+    for (let conflicts = 0; ; conflicts += 1) {
+      const read = await this.#request('download', 0, (bucket, signal) => bucket.getVersion(name, maxBytes, signal))
+      const failure = this.#failures.get('download')?.last
+      if (read === 'failed' && !mayBeMiss(failure)) {
+        if (failure !== undefined) this.#failed('upload', failure) // So that uploads pause, as in any outage.
+        return false
+      }
+      const { content, etag } = read === 'failed' ? { content: undefined, etag: null } : read
+      const bytes = await merge(content)
+      const answer = bytes && (await this.#write(name, bytes, conflicts < CONFLICTS_MAX ? etag : undefined))
+      if (answer !== 'changed') return answer !== 'failed'
+    }
+  }
+
+  async #write(name: string, bytes: Uint8Array, replaces: Replaced): Promise<'changed' | 'failed' | undefined> {
     const sendingMs = bytes.length / STORAGE_UPLOAD_MIN_BYTES_PER_MS
-    const answer = await this.#request('upload', sendingMs, (bucket, signal) => bucket.put(name, bytes, signal))
-    if (answer === 'failed') return false
+    const answer = await this.#request('upload', sendingMs, (bucket, signal) =>
+      bucket.put(name, bytes, signal, replaces),
+    )
+    if (answer === 'failed') return answer
     this.isRefused = false
     this.#existing = name
     if (this.#failures.has('download')) await this.#checkReading()
-    return true
+    return answer
   }
 
   /** Whether such requests keep failing, so that the caller should leave one out. */

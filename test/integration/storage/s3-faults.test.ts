@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { after, before, beforeEach, describe, type TestContext, test } from 'node:test'
+import { silentLog } from '../../../src/base/log.ts'
 import { openS3Bucket } from '../../../src/cache/remote/s3-bucket.ts'
+import { WatchedBucket } from '../../../src/cache/remote/watched-bucket.ts'
 import { storageToolsMissing } from '../../setup/storage-tools.ts'
 import { SimClock } from '../../sim/clock.ts'
 import { keyOf, NEVER, objectOf, Runner } from '../../unit/cache/remote/runner.ts'
@@ -44,6 +46,19 @@ describe('the cache over a real S3 server', { skip: storageToolsMissing() }, () 
     storage.requests.length = 0
     assert.equal(await runner(t, 'second').build('a.c'), 'object of a.c from storage')
     assert.equal(storage.requests.filter((request) => request.includes('/v1/results/')).length, 1)
+  })
+
+  test('of two jobs that update an object at once, neither loses the other’s part', async (t) => {
+    const open = () => openS3Bucket({ bucket: BUCKET, prefix, env, allowsAnonymous: false })
+    const bucket = new WatchedBucket({ clock: new SimClock(), log: silentLog, open })
+    t.after(() => bucket.stop())
+    const append = (part: number, meanwhile: (() => Promise<unknown>)[] = []) =>
+      bucket.update('pack', 100, async (earlier) => {
+        await meanwhile.shift()?.()
+        return Uint8Array.of(...(earlier instanceof Uint8Array ? earlier : []), part)
+      })
+    for (const part of [2, 4]) assert.equal(await append(part, [() => append(part - 1)]), true)
+    assert.deepEqual([...((await bucket.get('pack', 100)) ?? [])], [1, 2, 3, 4])
   })
 
   for (const [what, variables, problem] of [

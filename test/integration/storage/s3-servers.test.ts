@@ -40,6 +40,7 @@ async function bucketOn(
     resolve: () => bucket.resolve(NEVER),
     get: () => bucket.get('a', 100, NEVER),
     put: () => bucket.put('a', Uint8Array.of(1), NEVER),
+    replace: (etag: string) => bucket.put('a', Uint8Array.of(1), NEVER, etag),
   }
 }
 
@@ -81,6 +82,20 @@ test('a virtual-hosted bucket is in the host name, and the process’s own varia
   await put()
   assert.match(requests[0]?.url ?? '', /^http:\/\/builds\.s3\.localhost\/a\b/)
   assert.equal(requests[0]?.headers['x-amz-security-token'], undefined)
+})
+
+test('an upload may not be cached, and has no condition if the server lacks them', async (t) => {
+  const { requests, replace } = await bucketOn(t, (request, response) =>
+    request.headers['if-match'] ? response.writeHead(501).end(error('NotImplemented')) : response.end(),
+  )
+  assert.equal(await replace('"1"'), undefined)
+  assert.deepEqual(
+    requests.map(({ headers }) => [headers['if-match'], headers['cache-control']]),
+    [
+      ['"1"', 'no-cache'],
+      [undefined, 'no-cache'],
+    ],
+  )
 })
 
 test('a sign-in page is neither a download nor a finished upload', async (t) => {

@@ -5,7 +5,7 @@ import type { StorageSettings } from '../storage-choice.ts'
 import { readStorageFiles, type StorageFiles } from '../storage-files.ts'
 import type { CertificateStores } from './http-agents.ts'
 import { findCredentials, findServer, type Server, serverName, useFiles } from './s3-configuration.ts'
-import { isAboutCredentials, isUnknownAuthority, nameOf, regionNamedBy } from './s3-errors.ts'
+import { isAboutCredentials, isUnknownAuthority, nameOf, regionNamedBy, statusOf } from './s3-errors.ts'
 
 /** `env` takes the place of this process's own `STORAGE_VARIABLES`, also of those that it lacks. */
 export interface S3BucketInit extends Pick<StorageSettings, 'env' | 'credentialsFile'> {
@@ -20,8 +20,12 @@ export interface S3BucketInit extends Pick<StorageSettings, 'env' | 'credentials
 /** A request may be repeated with the system's certificates, and then in another region. */
 const REPEATS_MAX = 2
 
+/** The statuses for an object that was replaced, is being replaced, or was deleted. */
+const CONDITION_FAILED = [412, 409, 404]
+const CONDITION_UNSUPPORTED = [400, 501]
+
 /** Makes a bucket's requests with the settings in `process.env`. Rejects with the SDK's errors. */
-export function s3Client(init: S3BucketInit): Omit<Bucket, 'close'> {
+export function s3Client(init: S3BucketInit): Omit<Bucket, 'close' | 'get'> {
   const { bucket, prefix, files = readStorageFiles(init) } = init
   let stores: CertificateStores = ['bundled']
   let server: Server | undefined
@@ -73,23 +77,34 @@ export function s3Client(init: S3BucketInit): Omit<Bucket, 'close'> {
       const hasCredentials = await send(async () => true).catch(() => false) // The next request reports why.
       return { server: serverName(server ?? (await findServer(stores))), hasCredentials }
     },
-    async get(name, maxBytes, abortSignal) {
+    async getVersion(name, maxBytes, abortSignal) {
       try {
         // Breaking off a whole object would close the connection.
         const object = { Bucket: bucket, Key: prefix + name, Range: maxBytes === 0 ? 'bytes=0-0' : undefined }
-        const { Body } = await send((client) => client.send(new GetObjectCommand(object), { abortSignal }))
-        if (!(Body instanceof Readable)) return undefined
+        const { Body, ETag: etag } = await send((client) => client.send(new GetObjectCommand(object), { abortSignal }))
+        if (!(Body instanceof Readable)) return { content: undefined, etag }
         const bytes = await readUpTo(addAbortSignal(abortSignal, Body), Math.max(1, maxBytes))
-        return bytes === 'too-large' || bytes.length > maxBytes ? 'too-large' : bytes
+        return { content: bytes === 'too-large' || bytes.length > maxBytes ? 'too-large' : bytes, etag }
       } catch (error) {
-        if (nameOf(error) === 'NoSuchKey') return undefined
-        if (nameOf(error) === 'InvalidRange') return new Uint8Array()
+        if (nameOf(error) === 'NoSuchKey') return { content: undefined, etag: null }
+        if (nameOf(error) === 'InvalidRange') return { content: new Uint8Array(), etag: undefined }
         throw error
       }
     },
-    async put(name, bytes, abortSignal) {
-      const object = { Bucket: bucket, Key: prefix + name, Body: bytes }
-      await send((client) => client.send(new PutObjectCommand(object), { abortSignal }))
+    async put(name, bytes, abortSignal, replaces) {
+      // Google Cloud Storage would otherwise serve a public object for an hour after it was replaced.
+      const object = { Bucket: bucket, Key: prefix + name, Body: bytes, CacheControl: 'no-cache' }
+      const put = (condition = {}) =>
+        send((client) => client.send(new PutObjectCommand({ ...object, ...condition }), { abortSignal }))
+      try {
+        await put(replaces === null ? { IfNoneMatch: '*' } : { IfMatch: replaces })
+      } catch (error) {
+        if (replaces === undefined) throw error
+        if (CONDITION_FAILED.includes(statusOf(error))) return 'changed'
+        if (!CONDITION_UNSUPPORTED.includes(statusOf(error))) throw error
+        await put()
+      }
+      return undefined
     },
   }
 }

@@ -34,7 +34,7 @@ export function regionNamedBy(error: unknown): string | undefined {
   return [301, 307, 400].includes(statusOf(error)) && /^[a-z\d][a-z\d-]{0,62}$/i.test(region) ? region : undefined
 }
 
-function statusOf(error: unknown): number {
+export function statusOf(error: unknown): number {
   return Number(Object(error).$metadata?.httpStatusCode ?? Object(error).statusCode)
 }
 

@@ -1,5 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads'
-import type { StorageFailure } from '../bucket.ts'
+import type { Replaced, StorageFailure } from '../bucket.ts'
 import { s3Client } from './s3-client.ts'
 import { storageError } from './s3-errors.ts'
 
@@ -8,7 +8,7 @@ import { storageError } from './s3-errors.ts'
 export type Operation =
   | 'resolve'
   | { readonly name: string; readonly maxBytes: number }
-  | { readonly name: string; readonly bytes: Uint8Array }
+  | { readonly name: string; readonly bytes: Uint8Array; readonly replaces: Replaced }
 
 export interface Request {
   readonly id: number
@@ -33,9 +33,9 @@ async function answer(id: number, operation: Operation): Promise<ThreadAnswer> {
   running.set(id, aborting)
   try {
     if (operation === 'resolve') return { id, value: await client.resolve(signal) }
-    if ('maxBytes' in operation) return { id, value: await client.get(operation.name, operation.maxBytes, signal) }
-    await client.put(operation.name, operation.bytes, signal)
-    return { id, value: undefined }
+    if ('maxBytes' in operation)
+      return { id, value: await client.getVersion(operation.name, operation.maxBytes, signal) }
+    return { id, value: await client.put(operation.name, operation.bytes, signal, operation.replaces) }
   } catch (error) {
     const { reason, message } = storageError(error, process.env)
     return { id, code: reason.code, message }

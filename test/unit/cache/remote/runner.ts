@@ -25,7 +25,8 @@ export const COST_MS = 400
 export const NEVER = new AbortController().signal
 
 /** What a bucket without settings or connections has. */
-export const PLAIN_BUCKET: Pick<Bucket, 'resolve' | 'close'> = {
+export const PLAIN_BUCKET: Pick<Bucket, 'resolve' | 'getVersion' | 'close'> = {
+  getVersion: async () => ({ content: undefined, etag: null }),
   resolve: async () => ({ server: 'memory', hasCredentials: true }),
   close: () => undefined,
 }

@@ -7,7 +7,7 @@ import { type Bucket, StorageError } from '../../../../src/cache/remote/bucket.t
 import { Storages } from '../../../../src/cache/remote/storages.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { MemoryStore } from '../memory-store.ts'
-import { keyOf, Runner } from './runner.ts'
+import { keyOf, PLAIN_BUCKET, Runner } from './runner.ts'
 
 const SOURCE = 'a.c'
 const KEY = keyOf(SOURCE)
@@ -20,6 +20,7 @@ async function machine() {
   const world = { down: '', isMarked: false, lookups: 0, uploads: [] as string[] }
   const isMarked = () => world.isMarked
   const bucketOf = ({ server = '', user = '' }: Readonly<Record<string, string>>): Bucket => ({
+    ...PLAIN_BUCKET,
     resolve: async () => ({ server, hasCredentials: user !== '' }),
     async get(name) {
       if (name.endsWith(KEY)) world.lookups += 1
@@ -30,8 +31,8 @@ async function machine() {
       if (user === '') throw new StorageError({ code: 'no-credentials' }, 'CredentialsProviderError')
       if (/^[A-Z]/.test(user)) throw new StorageError({ code: 'denied' }, user)
       if (name.includes('results')) world.uploads.push(`${server} ${user}`)
+      return undefined
     },
-    close: () => undefined,
   })
   const start = () =>
     new Storages(

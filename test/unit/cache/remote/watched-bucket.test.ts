@@ -56,6 +56,24 @@ test('failed downloads concern only the builds that needed the storage, and end 
   assert.deepEqual([bucket.isPaused('download'), bucket.problems()], [false, []])
 })
 
+test('an update waits for a download that works, but takes a refusal for a miss', async () => {
+  const { server, bucket } = world(withoutListing)
+  const replaced: unknown[] = []
+  server.put = async (_name, _bytes, _signal, replaces) => void replaced.push(replaces)
+  const update = () => bucket.update('pack', 1, async () => BYTES)
+  server.getVersion = () => Promise.reject(new StorageError({ code: 'throttled' }, 'SlowDown'))
+  for (let failure = 0; failure < STORAGE_FAILURES_MAX; failure++) assert.equal(await update(), false)
+  assert.deepEqual([replaced, bucket.isPaused('upload')], [[], true])
+  server.getVersion = refused
+  assert.deepEqual([await update(), replaced], [true, [null]])
+})
+
+test('an update ends without a condition on a server that rejects every one', async () => {
+  const { server, bucket } = world(withoutListing)
+  server.put = async (_name, _bytes, _signal, replaces) => (replaces === undefined ? undefined : 'changed')
+  assert.equal(await bucket.update('pack', 1, async () => BYTES), true)
+})
+
 test('storage that hung long ago does not count as hanging', async () => {
   const { clock, server, bucket, current } = world(refused)
   server.get = (_name, _maxBytes, signal) => clock.sleep(HOUR_MS, signal).then(() => undefined)
@@ -72,7 +90,7 @@ test('storage that hung long ago does not count as hanging', async () => {
 test('large uploads that share 1 Mbit/s neither hang nor time out, but a small one that takes as long does', async () => {
   const { clock, server, bucket } = world(withoutListing)
   await bucket.get('stored', 1)
-  server.put = (_name, _bytes, signal) => clock.sleep(128_000, signal)
+  server.put = (_name, _bytes, signal) => clock.sleep(128_000, signal).then(() => undefined)
   const uploads = Array.from({ length: 8 }, (_, at) => bucket.put(`${at}`, new Uint8Array(2_000_000)))
   await clock.run(127_000)
   assert.equal(bucket.isSilent, false)
