@@ -145,10 +145,10 @@ test('on a Mac, a Linux peer with another clang passes every row that runs no pr
   await startMesh([lab.host(1)])
   const mac = lab.host(2)
   const result = await mac.run(['hg', 'selftest', '--json'])
-  const { peers, linkCache, groups } = JSON.parse(result.stdout) as Report
+  const { peers, linkCache, groups, nativeStart } = JSON.parse(result.stdout) as Report
   const [linux] = peers
   assert(linux !== undefined, describeResult(result))
-  assert.deepEqual([linkCache, groups], [{ status: 'pass' }, { status: 'pass' }])
+  assert.deepEqual([linkCache, groups, nativeStart], Array(3).fill({ status: 'pass' }))
   assert.deepEqual(
     ROWS.filter((row) => linux.checks[row].status === 'pass'),
     ROWS_WITHOUT_PROGRAMS,

@@ -104,9 +104,11 @@ interface Note extends Problem {
 }
 
 /** Each explanation once, however many cells share it; failures first. */
-function notesOf({ peers, linkCache, groups }: Report): readonly Note[] {
+function notesOf({ peers, linkCache, groups, nativeStart }: Report): readonly Note[] {
   const all = peers.flatMap(({ checks }) => ROWS.map((row) => checks[row]))
-  const cells = [...all, ...[linkCache ?? [], groups ?? []].flat()].filter((cell) => cell.status !== 'pass')
+  const cells = [...all, ...[linkCache ?? [], groups ?? [], nativeStart ?? []].flat()].filter(
+    (cell) => cell.status !== 'pass',
+  )
   const notes = new Map<string, Note>()
   for (const { status, reason, remedy } of cells.toSorted(
     (a, b) => Number(b.status === 'fail') - Number(a.status === 'fail'),
@@ -117,8 +119,9 @@ function notesOf({ peers, linkCache, groups }: Report): readonly Note[] {
 }
 
 /** Checks of this machine, which belong to no peer's column. */
-function localRows({ linkCache, groups }: Report, notes: readonly Note[]): readonly string[] {
-  return Object.entries({ 'link cache': linkCache, 'preprocessing in groups': groups }).flatMap(([title, cell]) =>
+function localRows({ linkCache, groups, nativeStart }: Report, notes: readonly Note[]): readonly string[] {
+  const rows = { 'link cache': linkCache, 'preprocessing in groups': groups, 'native start': nativeStart }
+  return Object.entries(rows).flatMap(([title, cell]) =>
     cell === undefined ? [] : `${title} on this machine: ${cellText(cell, notes)}`,
   )
 }

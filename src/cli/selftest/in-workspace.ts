@@ -13,6 +13,7 @@ import { localNode } from './local-node.ts'
 import type { Report } from './report.ts'
 import { programRunner } from './run-program.ts'
 import { runSelftest, type SelftestInit } from './run-selftest.ts'
+import { checkNativeStart } from './start-check.ts'
 import { Workspace } from './workspace.ts'
 
 /** Runs the self-test in a temporary directory, and removes that afterwards. */
@@ -36,6 +37,11 @@ export async function inWorkspace(
     const checkCompiler = async (compiler: LocalCompiler) => ({
       linkCache: await checkLinkCache({ clock }, { compiler, directory, env }, signal),
       groups: await checkGroups(context.ask, { command: compiler.command, cwd: directory, env }),
+      nativeStart: await checkNativeStart(
+        { clock, workspace },
+        { launcher: launcher.file, stateDirectory, env },
+        signal,
+      ),
     })
     return await runSelftest({ clock, node, workspace, progress, checkCompiler }, init, signal)
   } finally {

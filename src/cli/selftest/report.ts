@@ -65,6 +65,8 @@ export interface Report {
   readonly linkCache?: Cell | undefined
   /** Whether its compiler may preprocess several sources in one process. Absent unless that is a clang. */
   readonly groups?: Cell | undefined
+  /** Whether a repeated build starts without Node.js. Absent on Windows. */
+  readonly nativeStart?: Cell | undefined
   /** Failures that belong to no peer, such as having none. */
   readonly problems: readonly Problem[]
   readonly project: ProjectReport | null

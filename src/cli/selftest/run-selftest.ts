@@ -8,7 +8,7 @@ import { type Project, timeProject } from './time-project.ts'
 
 export interface SelftestComponents extends TestPeersComponents {
   /** The checks that need no peer. */
-  readonly checkCompiler: (compiler: LocalCompiler) => Promise<Pick<Report, 'linkCache' | 'groups'>>
+  readonly checkCompiler: (compiler: LocalCompiler) => Promise<Pick<Report, 'linkCache' | 'groups' | 'nativeStart'>>
 }
 
 export interface SelftestInit {
