@@ -15,6 +15,8 @@ import {
 import { llvmSwitches, switchObserver } from '../../scripts/llvm-switches.ts'
 import { compilerFamily } from '../../src/toolchain/compiler-names.ts'
 import { parseCommandLine } from '../../src/tools/cc/calls/command-line.ts'
+import { relevantEnvironment, STARTING_VARIABLES } from '../../src/tools/cc/calls/environment.ts'
+import { isRefusedEnvironment } from '../../src/tools/cc/calls/refused-environment.ts'
 import { FAMILIES } from '../../src/tools/cc/families/families.ts'
 import { LLVM_SWITCHES } from '../../src/tools/cc/option-allowlist/llvm-switches.ts'
 import { matchOption } from '../../src/tools/cc/option-allowlist/option.ts'
@@ -38,6 +40,50 @@ suite('the options that compilers say they have', () => {
         return match !== undefined && /^-[fgmW]$/.test(match.name) && name.endsWith('=') && NAMES_A_FILE.test(says)
       })
       assert.deepEqual(harmless, [])
+    })
+  }
+})
+
+/** Reports each variable that a process asks for. */
+const GETENV_LOGGER = `#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <stdio.h>
+char *getenv(const char *name) {
+  dprintf(3, "%s\\n", name);
+  return ((char *(*)(const char *))dlsym(RTLD_NEXT, "getenv"))(name);
+}`
+/** Variables that need no row, because the driver's commands show their effect, or because they have none on a compile. */
+const HARMLESS_VARIABLES = new Set([
+  ...['AS_SECURE_LOG_FILE', 'ELF_PACKAGE_METADATA', 'LPATH', 'NO_PKG_METADATA', 'ROCM_PATH', 'path_ROOT'],
+  ...['LLVM_IGNORED_ENV_VAR', 'bar', 'MAKEFLAGS', ...STARTING_VARIABLES],
+])
+
+suite('the variables that compilers read', () => {
+  for (const compiler of ['gcc', 'clang', 'clang-19', 'clang-22']) {
+    const isThere = process.platform === 'linux' && spawnSync(compiler, ['--version']).status === 0
+
+    test(`${compiler}: each is sent, or keeps a compile local`, {
+      skip: !isThere && `${compiler} is not installed`,
+    }, (t) => {
+      const cwd = mkdtempSync(join(tmpdir(), 'hg-variables-'))
+      t.after(() => rmSync(cwd, { recursive: true }))
+      spawnSync(compiler, ['-shared', '-fPIC', '-xc', '-', '-o', 'logger.so'], { cwd, input: GETENV_LOGGER })
+      const env = { PATH: process.env['PATH'], LD_PRELOAD: join(cwd, 'logger.so') }
+      const names = ['-xc -g -gsplit-dwarf', '-xc++ -flto'].flatMap((options) => {
+        const args = [...options.split(' '), '-Wall', '-c', '-', '-o', 'a.o']
+        const input = 'void f() { int unused; }'
+        const { output } = spawnSync(compiler, args, { cwd, env, input, stdio: ['pipe', 'pipe', 'pipe', 'pipe'] })
+        return String(output[3]).split('\n').filter(Boolean)
+      })
+      assert.ok(names.includes('CPATH'))
+      const isKnown = (name: string) =>
+        HARMLESS_VARIABLES.has(name) ||
+        relevantEnvironment([`${name}=`]).length > 0 ||
+        isRefusedEnvironment(new Map([[name, '1']]))
+      assert.deepEqual(
+        [...new Set(names)].filter((name) => !isKnown(name)),
+        [],
+      )
     })
   }
 })
