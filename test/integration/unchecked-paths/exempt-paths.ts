@@ -19,9 +19,6 @@ export function isExempt(path: string): boolean {
 const GAPS: readonly RegExp[] = [
   // The key of a configure test has the linker, but not its libraries, which are upgraded together with it.
   /-configure .*\/libbfd-[^/]+$/,
-  // During LTO, gcc appends its target to its own directories once more. The link notices a program there, but its
-  // partitions do not. No installation has such directories.
-  /^gcc-link .*\/gcc\/([^/]+)\/(?:[\d.]+\/)?\1\/(?!.*specs$)/,
 ]
 
 export function isExemptFor({ name }: Subject, path: string): boolean {

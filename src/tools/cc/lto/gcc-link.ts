@@ -1,5 +1,5 @@
 import { mkdtempSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import type { RunPart } from '../../../contract/tool.ts'
 import type { LauncherCall } from '../../../execution/calls/call.ts'
@@ -57,7 +57,7 @@ class GccLink implements SplitLink {
     this.#init.slot.release()
     const { toolchain } = this.#init
     const options = await nativeTuning.concrete({ toolchain, compiler, args: ltrans.options, cwd })
-    const reason = ltransObjection(options)
+    const reason = this.#mayRunOtherPrograms(inner) ? 'other-programs' : ltransObjection(options)
     if (reason !== undefined) {
       const subject = subjectOf(ltrans, ltrans.number)
       return run(inner, async () => ({ kind: 'untouched', subject, isCompile: true, reason, light: false }))
@@ -77,6 +77,18 @@ class GccLink implements SplitLink {
 
   async end(): Promise<void> {
     await Promise.all([...this.#batches.values()].map((batch) => batch.end()))
+  }
+
+  /**
+   * A link passes on its directories, and the driver for a partition appends the target to each of them once more. The
+   * toolchain's identity does not cover a program there.
+   */
+  #mayRunOtherPrograms({ env }: LauncherCall): boolean {
+    const { target } = this.#init.toolchain
+    const folders = new Set(env.get('COMPILER_PATH')?.split(delimiter))
+    return [...folders].some(
+      (folder) => folder.includes(target) && this.#components.table.exists(`${folder}/${target}`),
+    )
   }
 
   #batchOf(inner: LauncherCall, ltrans: LtransCall, run: RunPart): Batch {
