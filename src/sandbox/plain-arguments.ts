@@ -16,14 +16,37 @@ export function plainArguments(
   // With relative paths and a given directory for the debug information, nothing names the sandbox.
   const namesDirectory = absolute.size === 0 && recording.some((arg) => /^-fdebug-compilation-dir=./.test(arg))
   if (namesDirectory && recording.every((arg) => /^-f(?:debug|file|macro)-/.test(arg))) return args
-  if (!mayRecordPaths && recording.length > 0)
+  const isMapped = !mayRecordPaths && recording.length > 0
+  if (isMapped && (isOnDrive(cwd) || !recording.every((arg) => PREFIX_MAP.test(arg))))
     throw pathRefused('an option writes the working directory into the object')
   for (const path of absolute)
     if (!args.includes(path)) throw pathRefused('an absolute path is not a separate argument')
-  if (absolute.size === 0) return [...prefixMaps([cwd], root), ...args]
+  const mapsFor = (names: readonly string[], top: string) =>
+    isMapped ? names.map((name) => composedMap(top, name, recording)) : prefixMaps(names, top)
+  if (absolute.size === 0) return [...mapsFor([cwd], root), ...args]
   const top = pathToRoot(paths.cwd)
-  const maps = [...prefixMaps([cwd], root), ...prefixMaps([...absolute], top)]
+  const maps = [...mapsFor([cwd], root), ...mapsFor([...absolute], top)]
   return [...maps, ...args.map((arg) => (absolute.has(arg) ? inSandbox(arg, top) : arg))]
+}
+
+const PREFIX_MAP = /^-f(debug|file|macro)-prefix-map=([^=]+)=([^=]*)$/
+
+/**
+ * Maps a path in the sandbox to what the client's own maps make of it, since a compiler applies only one map to a path.
+ * Throws where compilers differ: in which of several maps they take, and in whether one may end within a name.
+ */
+function composedMap(top: string, path: string, clientMaps: readonly string[]): string {
+  const maps = clientMaps.flatMap((arg) => {
+    const [, kind, from = '', to = ''] = PREFIX_MAP.exec(arg) ?? []
+    return kind === 'macro' ? [] : { from, to }
+  })
+  const matching = maps.filter(({ from }) => path.startsWith(from))
+  const [mapped = path, ...others] = new Set(matching.map(({ from, to }) => to + path.slice(from.length)))
+  const isClear =
+    matching.every(({ from }) => from.endsWith('/') || `${path}/`.startsWith(`${from}/`)) &&
+    !maps.some(({ from }) => (top + path).startsWith(from))
+  if (others.length > 0 || !isClear || path.includes('=')) throw pathRefused('it is unclear which prefix map applies')
+  return `-fdebug-prefix-map=${top}${path}=${mapped}`
 }
 
 /**
@@ -51,7 +74,7 @@ function inSandbox(path: string, root: string): string {
 }
 
 /**
- * The client's own prefix maps (only one applies per path), and options that record paths outside debug information.
+ * The client's own prefix maps, and options that record paths outside debug information.
  */
 const RECORDS_PATHS =
   /^(?:-f[\w-]+-prefix-(?:map|path)=|-fdebug-compilation-dir|-fcoverage|-fprofile|-ftest-coverage|--?coverage|-frecord-|-grecord-)/

@@ -69,12 +69,15 @@ for (const [name, helperIn] of Object.entries(WAYS)) {
           const [source, object] = [join(home, 'x.c'), join(home, 'x.o')]
           const text = `# 1 "${source}"\nint answer(void) { return 42; }\n`
           writeFileSync(source, text)
-          const args = ['-g', '-c', '-x', 'c', source, '-o', object]
           const compiler = `/usr/bin/${name}`
-          execFileSync(compiler, args, { cwd: home })
           const files = [{ path: source, bytes: Buffer.from(text) }]
-          const { outputs } = await bench.run({ compiler, args, cwd: home, env: ENV, files, outputs: [object] })
-          assert.deepEqual(outputs, [{ path: object, bytes: readFileSync(object) }])
+          const maps = [`-ffile-prefix-map=${home}=.`, `-fdebug-prefix-map=${home}=/a`, '-ffile-prefix-map=/none=/a']
+          for (const map of ['-O0', ...maps, `-fmacro-prefix-map=${home}=.`]) {
+            const args = ['-g', map, '-c', '-x', 'c', source, '-o', object]
+            execFileSync(compiler, args, { cwd: home })
+            const { outputs } = await bench.run({ compiler, args, cwd: home, env: ENV, files, outputs: [object] })
+            assert.deepEqual(outputs, [{ path: object, bytes: readFileSync(object) }], map)
+          }
         } finally {
           rmSync(home, { recursive: true })
         }

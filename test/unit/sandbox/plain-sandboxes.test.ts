@@ -30,9 +30,17 @@ describe('a compile whose directory acts as the root', () => {
   })
 
   test('takes options that record paths only where the outputs need not equal local ones', () => {
-    const request = compile('/home/ada', 'x.c', 'x.o', '-ffile-prefix-map=/a=/b')
+    const request = compile('/home/ada', 'x.c', 'x.o', '-frecord-gcc-switches')
     refused(() => argumentsIn('/cell', request), 'a compile')
-    assert.ok(argumentsIn('/cell', { ...request, mayRecordPaths: true }).includes('-ffile-prefix-map=/a=/b'))
+    assert.ok(argumentsIn('/cell', { ...request, mayRecordPaths: true }).includes('-frecord-gcc-switches'))
+  })
+
+  test("applies the client's prefix maps to its own, unless compilers differ in which they would take", () => {
+    const mapped = (...maps: string[]) =>
+      argumentsIn('/cell', compile('/home/ada', 'x.c', 'x.o', ...maps.map((map) => `-ffile-prefix-map=${map}`)))
+    assert.equal(mapped('/home=.', '/usr=/u')[0], '-fdebug-prefix-map=/cell/home/ada=./ada')
+    for (const maps of [['/home=.', '/home/ada=.'], ['/ho=.'], ['/cell=.'], ['/home=a=b']])
+      refused(() => mapped(...maps), maps.join())
   })
 
   test('has a directory for each drive of a Windows client', () => {
