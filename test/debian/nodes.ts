@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { cpSync, existsSync, linkSync, mkdirSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { REFUSED_BY_DOCKER, refusing } from '../lab/container.ts'
 import { eventually, NotYet } from '../lab/eventually.ts'
 import type { LoggedCall } from './compile-time.ts'
 import type { Machine } from './machine.ts'
@@ -33,10 +34,11 @@ export function copyProgram(folder: string): void {
 }
 
 /** Starts a node on each machine, and waits until the worker compiles C and C++ for the client. */
-export async function startMesh(client: Machine, worker: Machine, { asUser, compiler }: Trial): Promise<void> {
+export async function startMesh(client: Machine, worker: Machine, trial: Trial): Promise<void> {
+  const { asUser, compiler, noNamespaces } = trial
   const key = randomBytes(32).toString('hex')
   const address = await client.connect(worker)
-  await startNode(worker, true, '--name worker --slots 4', key)
+  await startNode(worker, true, '--name worker --slots 4', key, noNamespaces ? asInContainer(worker) : '')
   await startNode(client, asUser, `--name client --peer ${address}:9000 --log-level debug`, key)
   const compile = `${UNDER_HGBUILD.command} --no-cache --no-fallback`
   const [cc, cxx] = compiler === 'gcc' ? ['gcc', 'g++'] : ['clang', 'clang++']
@@ -46,6 +48,14 @@ export async function startMesh(client: Machine, worker: Machine, { asUser, comp
     return exitCode === 0 || new NotYet(stderr)
   }
   await eventually('the worker compiles', READY_MS, compileBoth, 500)
+  if (noNamespaces && !logLines(worker).some((line) => line.includes('are not sandboxed')))
+    throw new Error('the worker still has namespaces')
+}
+
+/** A command prefix under which a machine refuses namespaces and mounts, as Docker does by default. */
+function asInContainer(machine: Machine): string {
+  const [program = '', ...args] = refusing(machine.mountedPath('/usr/local/bin'), REFUSED_BY_DOCKER)
+  return [basename(program), ...args].join(' ')
 }
 
 /** Starts a node without peers. Returns a function that stops it and empties its cache. */
@@ -62,9 +72,9 @@ export async function startAlone(machine: Machine, { asUser }: Trial): Promise<(
   return () => hg('hg cache clear; hg node stop')
 }
 
-async function startNode(machine: Machine, asUser: boolean, options: string, key?: string): Promise<void> {
+async function startNode(machine: Machine, asUser: boolean, options: string, key?: string, prefix = ''): Promise<void> {
   const writeKey = key === undefined ? '' : `(umask 077; echo ${key} >${STATE}/mesh.key);`
-  const start = `${PROGRAM}/bin/hg node start --detach --http-port 0 ${options}`
+  const start = `${prefix} ${PROGRAM}/bin/hg node start --detach --http-port 0 ${options}`
   await machine.mustRun(`mkdir -p ${STATE}; ${writeKey} ${start}`, { asUser, env: ENV })
 }
 

@@ -14,6 +14,8 @@ export interface Shares {
 }
 
 const SHARE_GOAL = 0.97
+/** In preprocessed mode, gcc's LTO and sources with warnings stay local, and clang's debug information is not cached. */
+const PREPROCESSED_GOAL = 0.25
 const CONFIGURE_TEST = 'configure-test'
 /** The client compiled these because the worker was busy or still fetching a program, or did so for the worker. */
 const DISTRIBUTABLE = ['peers-busy', 'overdue', 'toolchain-in-transit', PREPROCESSING]
@@ -34,9 +36,13 @@ export function sharesOf(builds: readonly Rebuilt[]): Shares {
   }
 }
 
-export function meetsGoals(builds: readonly Rebuilt[]): boolean {
-  const { distributable, cached } = sharesOf(builds)
-  return builds.every(({ differences }) => differences.length === 0) && Math.min(distributable, cached) >= SHARE_GOAL
+export function meetsGoals(
+  builds: readonly Rebuilt[],
+  { noNamespaces }: Pick<Conditions, 'noNamespaces'> = {},
+): boolean {
+  const { onWorker, distributable, cached } = sharesOf(builds)
+  const hasShares = noNamespaces ? onWorker >= PREPROCESSED_GOAL : Math.min(distributable, cached) >= SHARE_GOAL
+  return builds.every(({ differences }) => differences.length === 0) && hasShares
 }
 
 /** One line for a package, and one more for each difference. */

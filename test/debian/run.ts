@@ -32,6 +32,7 @@ const { values, positionals: names } = parseArgs({
     commands: { type: 'boolean', default: false },
     'prepare-only': { type: 'boolean', default: false },
     chosen: { type: 'boolean', default: false },
+    'no-namespaces': { type: 'boolean', default: false },
     again: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
   },
@@ -59,7 +60,7 @@ async function main(): Promise<number> {
   const builds = results.flatMap((result) => ('rebuilt' in result ? result.rebuilt : []))
   const left = size + chosen.length - builds.length
   if (left > 0) console.log(`\n${left} packages are left; the same command goes on with them.`)
-  return left === 0 && meetsGoals(builds) ? 0 : 1
+  return left === 0 && meetsGoals(builds, { noNamespaces: values['no-namespaces'] }) ? 0 : 1
 }
 
 function runCommands(drawn: readonly DrawnTrial[]): Promise<number> {
@@ -102,8 +103,10 @@ async function runTrials(trials: readonly Trial[], wanted: number): Promise<read
   let taken = 0
   const runSome = async () => {
     while (taken < wanted) {
-      const trial = waiting.next().value
-      if (trial === undefined) return
+      const drawn = waiting.next().value
+      if (drawn === undefined) return
+      // Such a worker cannot run a shipped compiler.
+      const trial = values['no-namespaces'] ? { ...drawn, noNamespaces: true, bareWorker: false } : drawn
       taken += 1
       const stored = values.again || (names.length > 0 && !values.alone) ? undefined : storedResult(trial)
       const result = stored ?? (performance.now() < lastStart ? await runTrial(trial) : undefined)

@@ -12,6 +12,8 @@ export interface Conditions {
   readonly asUser: boolean
   /** Whether the worker has no compiler, and must fetch the client's. */
   readonly bareWorker: boolean
+  /** Whether the worker is restricted as in a container, so that it gets preprocessed source. */
+  readonly noNamespaces?: boolean
 }
 
 /** A source package, and how it is built. */
@@ -68,8 +70,8 @@ export function drawTrial(seed: number, name: string): Trial {
 }
 
 /** `trixie, gcc, LTO, -j4, user, bare worker` */
-export function describeConditions({ suite, compiler, lto, jobs, asUser, bareWorker }: Conditions): string {
-  return [suite, compiler, lto && 'LTO', `-j${jobs}`, asUser ? 'user' : 'root', bareWorker && 'bare worker']
-    .filter(Boolean)
-    .join(', ')
+export function describeConditions(conditions: Conditions): string {
+  const { suite, compiler, lto, jobs, asUser, bareWorker, noNamespaces } = conditions
+  const worker = [bareWorker && 'bare worker', noNamespaces && 'no namespaces']
+  return [suite, compiler, lto && 'LTO', `-j${jobs}`, asUser ? 'user' : 'root', ...worker].filter(Boolean).join(', ')
 }
