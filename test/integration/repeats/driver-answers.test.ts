@@ -63,6 +63,32 @@ for (const isTraced of [true, false]) {
   }
 }
 
+for (const place of ['llvm/include', 'root/usr/include'])
+  test(`without tracing, a libc++ that the build installs in ${place} is noticed at once`, async (t) => {
+    const compile = (name: string) => `clang -stdlib=libc++ --sysroot=$PWD/root -idirafter fallback -c ${name}`
+    const install = `mkdir -p ${place}/c++/v1 && echo '#define RELEASE 1' >${place}/c++/v1/version`
+    const script = [
+      'export PATH=$PWD/llvm/bin:$PATH',
+      compile('a.cc'),
+      `[ -z "$1" ] || { ${install}; }`,
+      compile('b.cc'),
+    ]
+    const folder = new RepeatFolder(t, { ...FILES, 'build.sh': script.join('\n') }, UNCHECKED)
+    await folder.run('sh', '-c', COPY_CLANG)
+    await filesSettle()
+    await folder.shell(`${refusing(folder.path, ['ptrace']).join(' ')} hg node start --detach`)
+    await nodesReady(folder)
+    await folder.repeatedBy('hgbuild sh -e build.sh')
+    await flushNodes(folder)
+    assert.equal(await folder.repeatedBy('hgbuild sh -e build.sh'), 1)
+    const before = folder.take('b.o')
+    await folder.repeatedBy('hgbuild sh -e build.sh install')
+    const after = folder.take('b.o')
+    await folder.run('sh', '-e', 'build.sh')
+    assert.notDeepEqual(after, before)
+    assert.deepEqual(after, folder.take('b.o'))
+  })
+
 test('a failed query for the search path is repeated as soon as its cause is gone', async (t) => {
   const folder = new RepeatFolder(t, { 'a.c': 'int a;\n', 'root/usr/include': 'not a directory' }, UNCHECKED)
   const command = 'hgbuild gcc --sysroot=$PWD/root -c a.c'

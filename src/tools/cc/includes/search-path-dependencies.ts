@@ -1,4 +1,4 @@
-import { absolutePath } from '../../../base/paths/file-name.ts'
+import { absolutePath, folderOf } from '../../../base/paths/file-name.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { foldersAround } from '../../../toolchain/probed-paths.ts'
 import type { DefaultSearchPath } from './default-search-path.ts'
@@ -12,7 +12,7 @@ export function watchInstallation(
   table: PathTable,
   defaults: DefaultSearchPath,
   duplicates: readonly string[],
-  { cwd, pass }: { readonly cwd: string; readonly pass: number },
+  { driver, cwd, pass }: { readonly driver: string; readonly cwd: string; readonly pass: number },
 ): (pass: number) => boolean {
   const reported = [...defaults.system.map(({ path }) => path), ...defaults.absent]
   // Skip the directories that a build writes to, because each change would cost another run of the driver.
@@ -23,6 +23,7 @@ export function watchInstallation(
   const folders = [
     ...watched.map(refreshed).filter(({ identity }) => identity !== undefined),
     ...(defaults.decision?.gcc?.watched ?? []).map(refreshed),
+    ...besideClang(driver, defaults).map((path) => refreshed(absolutePath(cwd, path))),
   ].map((folder) => ({ folder, changes: table.changesOf(folder, pass) }))
   const lists = choiceFiles(defaults)
     .map((path) => table.lookup(absolutePath(cwd, path), pass))
@@ -35,6 +36,12 @@ export function watchInstallation(
     identities(later) === dropped &&
     folders.every(({ folder, changes }) => table.changesOf(folder, later) === changes) &&
     lists.every(({ entry, version }) => table.lookup(entry.path, later) === entry && entry.version === version)
+}
+
+/** Where clang looks for a libc++ that was installed with it. Its resource directory is `PREFIX/lib/clang/VERSION`. */
+function besideClang(driver: string, { resources }: DefaultSearchPath): readonly string[] {
+  const prefixes = resources === undefined ? [] : [folderOf(folderOf(driver)), folderOf(folderOf(folderOf(resources)))]
+  return [...new Set(prefixes)].flatMap((prefix) => [`${prefix}/include`, `${prefix}/include/c++`])
 }
 
 /** The directories in which drivers look for subdirectories by target or by version. */
