@@ -11,7 +11,7 @@ export const DOCKER_RIGHTS: readonly string[] =
   )
 
 /** The calls for namespaces and mounts that Docker's default seccomp profile refuses without CAP_SYS_ADMIN. */
-const REFUSED_BY_DOCKER = ['unshare', 'setns', 'mount', 'umount2', 'pivot_root']
+export const REFUSED_BY_DOCKER = ['unshare', 'setns', 'mount', 'umount2', 'pivot_root']
 
 /** A command prefix that leaves root only these capabilities. */
 export function withRights(...rights: readonly string[]): readonly string[] {

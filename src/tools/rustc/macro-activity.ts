@@ -70,7 +70,7 @@ export function macroVariables(crate: Crate, log: ObserverLog): readonly ListedI
 /** The accesses to paths whose times a macro may have seen. */
 export function timedAccesses(crate: Crate, log: ObserverLog): readonly Access[] {
   const queries = reportsOf(crate, log, 'metadata').filter((report) => !isSizeQuery(crate, report))
-  if (queries.length === 0) return []
+  if (queries.length === 0 && ![...crate.macros.values()].some(({ queriesDirectly }) => queriesDirectly)) return []
   // A query may be about anything that is open. Of the directories that were only looked up, most are rustc's own business.
   const queried = new Set(queries.map(({ next }) => log.accesses[next]))
   return macroAccesses(crate, log).filter((each) => each.found === 'file' || each.kind === 'open' || queried.has(each))

@@ -8,6 +8,8 @@ export interface MacroLibrary {
   readonly untrappable: string | undefined
   /** The code that asks for a file's metadata only to size a buffer. */
   readonly sizeQueries: readonly Pick<ElfSymbol, 'start' | 'end'>[]
+  /** Whether it may ask for a file's metadata without the C library, which nothing reports. */
+  readonly queriesDirectly: boolean
   /** Whether it may ask rustc for the real path of a source, despite `--remap-path-prefix`. */
   readonly seesRealPaths: boolean
   /** Whether it may read rustc's command line, which takes no call that could be observed. */
@@ -36,6 +38,8 @@ const SIZE_QUERIES = [
 /** GNU ld adds the alias. */
 const ENVIRONMENT = /^(?:__)?environ$/
 const REAL_PATH_QUERY = /10proc_macro.*(?:local_file|source_file)/
+/** rustix makes its own system calls. A stripped library still has its name in the paths for panics. */
+const DIRECT_QUERY = /6rustix.*\d[fl]?stat/
 const ARGUMENTS_QUERY = /3std3env(?:4args|7args_os)/
 
 /** Throws if it is no ELF library. */
@@ -50,8 +54,11 @@ export function readMacroLibrary(library: Uint8Array): MacroLibrary {
     trapped: imports.map(({ name }) => name).sort(),
     untrappable: imports.find(({ name, isData }) => isData && !ENVIRONMENT.test(name))?.name,
     sizeQueries: all.filter(({ name }) => SIZE_QUERIES.some((pattern) => pattern.test(name))),
+    queriesDirectly: hasOwnSymbols
+      ? all.some(({ name }) => DIRECT_QUERY.test(name))
+      : (sections.get('.rodata')?.includes('rustix') ?? false),
     seesRealPaths: !hasOwnSymbols || all.some(({ name }) => REAL_PATH_QUERY.test(name)),
-    readsArguments: all.some(({ name }) => ARGUMENTS_QUERY.test(name)),
+    readsArguments: !hasOwnSymbols || all.some(({ name }) => ARGUMENTS_QUERY.test(name)),
   }
 }
 

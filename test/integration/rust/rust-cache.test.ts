@@ -215,11 +215,23 @@ suite('the cache for Rust', { skip }, () => {
     await project.expectAlike(['loads-macro', 'cache'].map((top) => ({ mac: 'cache', top })))
   })
 
-  test('a macro that reads the command line binds a crate to the directories in it', async () => {
-    const project = withMacro('std::env::args().skip(1).collect::<String>().len().to_string()')
-    await project.expect({ mac: 'links', top: 'loads-macro' }, 'CARGO_TARGET_DIR=other hgbuild cargo build -q')
-    await project.expectAlike(['loads-macro', 'cache'].map((top) => ({ mac: 'cache', top })))
+  test('a macro may ask the kernel for a file’s times, as rustix does', async () => {
+    const project =
+      withMacro(`{ mod rustix { pub fn statx(fields: &mut [i64; 32]) { extern "C" { fn syscall(number: i64, ...) -> i64; }
+      unsafe { syscall(if cfg!(target_arch = "x86_64") { 332 } else { 291 }, -100i64, b"page\\0".as_ptr(), 0i64, 0x40i64, fields.as_mut_ptr()); } } }
+      let mut fields = [0; 32]; rustix::statx(&mut fields); fields[14].to_string() }`)
+    await project.write('page', '').expect({ mac: 'links', top: 'loads-macro' })
+    utimesSync(join(project.cwd, 'page'), 1, 1)
+    await project.expect({ mac: 'cache', top: 'loads-macro' })
   })
+
+  for (const strip of ['none', 'symbols'])
+    test(`a macro that reads the command line binds a crate to the directories in it, with strip=${strip}`, async () => {
+      const project = withMacro('std::env::args().skip(1).collect::<String>().len().to_string()')
+      project.env['CARGO_PROFILE_DEV_STRIP'] = strip
+      await project.expect({ mac: 'links', top: 'loads-macro' }, 'CARGO_TARGET_DIR=other hgbuild cargo build -q')
+      await project.expectAlike(['loads-macro', 'cache'].map((top) => ({ mac: 'cache', top })))
+    })
 
   test('a macro learns that a program could not be started', async () => {
     const project = withMacro('format!("{:?}", std::process::Command::new("script").env("PATH", ".").status())')
