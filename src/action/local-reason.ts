@@ -180,8 +180,8 @@ export const COMMON_REASONS = {
     isExpected: true,
   },
   'input-too-large': {
-    why: 'its source, its command line or its output is too large to send',
-    brief: 'too large to send',
+    why: 'its inputs, its command line or its outputs are beyond hybridgrid’s limits',
+    brief: 'too large',
     remedy: 'Split the source file, or shorten the command line.',
   },
   'inputs-changed': {

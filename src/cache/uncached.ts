@@ -21,6 +21,7 @@ export type UncachedReason =
   | 'unreadable-input'
   | 'assembler-input'
   | 'option-pragma'
+  | 'unicode-space'
   | 'modules'
   | 'precompiled-header'
   | 'preprocess-failed'

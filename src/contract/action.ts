@@ -12,7 +12,7 @@ import type { Sharing } from '../cache/sharing.ts'
 import type { Uncached } from '../cache/uncached.ts'
 import type { Call } from '../execution/calls/call.ts'
 import type { JobPlace, MadeBy } from '../execution/calls/job-log.ts'
-import type { LauncherConnection } from '../execution/calls/launcher-connection.ts'
+import type { ChildRequest, ChildResult, LauncherConnection } from '../execution/calls/launcher-connection.ts'
 import type { RemoteResult, ReserveMemory } from '../execution/remote/remote-result.ts'
 import type { RemoteRequest, Shipment } from '../execution/remote/shipment.ts'
 import type { PeerId } from '../protocols/mesh.ts'
@@ -172,6 +172,8 @@ export type Accepted = Pick<Produced, 'result' | 'readFrom' | 'readUntil' | 'ide
 export interface CachingPlan {
   /** Starts the plan's `InputCheck`. Called before a program reads the user's files. */
   watchInputs(): void
+  /** Runs a call's command in place of `launcher.run`, to learn what `objection` needs from the same run. */
+  runLocally?(request: ChildRequest, launcher: LauncherConnection): Promise<ChildResult | undefined>
   /** Why a result may not belong to the action's key, such as an input that changed while it ran. Never rejects. */
   objection(produced: Produced, ended: Moment): Promise<Uncached | undefined>
   /** Stores a result, in place of the compile cache. */

@@ -120,6 +120,8 @@ export const COMPILE_REQUEST = map({
   lto1: optional(isSha256),
   /** What the client's driver decides for these options, which the worker's must too. */
   decision: optional(isSha256),
+  /** The compile must fail if it expands a time macro, because the client expects none. */
+  checksTime: optional(flag),
 })
 export type CompileRequest = Decoded<typeof COMPILE_REQUEST>
 

@@ -30,6 +30,10 @@ export const UNCACHED: Readonly<Record<UncachedReason, Explained>> = {
     why: 'the preprocessor alone cannot tell what it reads after `#pragma GCC target` or `optimize`',
     remedy: 'Give these options on the command line, or as attributes of functions.',
   },
+  'unicode-space': {
+    why: 'it has a no-break space or another Unicode space, which clang’s preprocessor alone reads differently',
+    remedy: 'Replace it with a plain space.',
+  },
   modules: {
     why: 'it uses C++ modules whose files cannot be listed',
     remedy: 'See docs/compiler-support.md for the ways of building modules that are cached.',
@@ -39,7 +43,7 @@ export const UNCACHED: Readonly<Record<UncachedReason, Explained>> = {
     remedy: 'Compile this source without the precompiled header.',
   },
   'preprocess-failed': { why: 'its preprocessor failed, so the files that it reads are not known', remedy: '' },
-  'input-too-large': { why: 'its preprocessed text is too large', remedy: 'Split the source.' },
+  'input-too-large': { why: 'one of its files, or its preprocessed text, is too large', remedy: 'Split the source.' },
 
   failed: { why: 'it failed', remedy: 'The next build will run it again.' },
   'prints-much': { why: 'it printed too much', remedy: 'Fix its warnings, or turn them off.' },

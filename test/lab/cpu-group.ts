@@ -43,7 +43,7 @@ export function cpuGroups(): CpuGroups | undefined {
 }
 
 /** The command line that runs a command as a member of a group. */
-export function inGroup({ memberFiles }: CpuGroup, command: readonly string[]): readonly string[] {
+export function inGroup({ memberFiles }: Pick<CpuGroup, 'memberFiles'>, command: readonly string[]): readonly string[] {
   const joins = memberFiles.map((file) => `echo $$ >'${file}'`)
   return ['sh', '-c', [...joins, 'exec "$@"'].join(' && '), 'sh', ...command]
 }

@@ -50,7 +50,7 @@ export interface SyncFiles {
   lstat(path: string): FileStat | undefined
   /** The whole file, or undefined if it cannot be read or is larger than `maxBytes`. */
   read(path: string, maxBytes: number): Uint8Array | undefined
-  /** Lists a directory. Undefined if `stat` would not reveal changes. Its names may also resolve in another case. */
+  /** Lists a directory. Undefined if it cannot be searched, or `stat` would not reveal changes. Case may not matter. */
   list(folder: string, dev: number): readonly string[] | undefined
 }
 

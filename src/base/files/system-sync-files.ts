@@ -40,9 +40,14 @@ export function systemSyncFiles(
     read: readWhole,
     // Elsewhere, a directory's times may not even show what the running build adds to it.
     list: (folder, dev) =>
-      platform === 'win32' || trust.kindOf(folder, dev) === 'unknown' ? undefined : ifThere(() => readdirSync(folder)),
+      platform === 'win32' || trust.kindOf(folder, dev) === 'unknown' ? undefined : searchableNames(folder),
   }
   return { ...files, clocks: new MeasuredClocks({ clock, files, trust }) }
+}
+
+/** A directory with the mode 644 can be listed, but a lookup in it fails instead of finding nothing. So does one of `.`. */
+function searchableNames(folder: string): readonly string[] | undefined {
+  return ifThere(() => readdirSync(`${folder}/.`))
 }
 
 function statOnPosix(path: string): FileStat | 'blocked' | undefined {
@@ -118,7 +123,9 @@ function readWhole(path: string, maxBytes: number): Uint8Array | undefined {
   let file: number | undefined
   try {
     file = openSync(path, 'r')
-    let bytes = Buffer.allocUnsafe(Math.min(fstatSync(file).size, maxBytes) + 1)
+    const { size } = fstatSync(file)
+    if (size > maxBytes) return undefined
+    let bytes = Buffer.allocUnsafe(size + 1)
     let length = 0
     for (;;) {
       const count = readSync(file, bytes, length, bytes.length - length, length)

@@ -81,7 +81,7 @@ export const TREE_REFUSED_MS = 60_000
 export const TRANSFER_CHUNK_BYTES = 256 * KIB
 /** The settings file of a macOS SDK, which has some tens of KiB. */
 export const SDK_SETTINGS_MAX_BYTES = MIB
-/** One preprocessed translation unit. The largest seen (amalgamations, generated tables) are under 100 MiB. */
+/** All inputs that are sent for one compile. */
 export const INPUT_MAX_BYTES = 256 * MIB
 /** All outputs of one compile: enough for the largest input compiled with debug info. */
 export const OUTPUT_MAX_BYTES = 512 * MIB
@@ -400,7 +400,9 @@ export const ENTRY_TRANSFER_MAX_MS = 120_000
 
 // --- include scanner
 
-/** A source or header that is read and scanned as a whole; larger ones (none seen) are left to the compiler. */
+/** A source, a header or a preprocessed text. Scanning takes several copies of it. SQLite's amalgamation has 9 MiB. */
+export const SOURCE_MAX_BYTES = 64 * MIB
+/** Any other input that is read as a whole, such as a precompiled header or an embedded file. */
 export const INCLUDE_FILE_MAX_BYTES = 256 * MIB
 /** Paths whose state the agent caches, about 0.4 KiB each: some 250 files and 1,500 absent paths per search path. */
 export const INCLUDE_PATHS_MAX = 200_000
@@ -439,8 +441,6 @@ export const DEFERRED_STORES_MAX_BYTES = 128 * MIB
 export const DEFERRED_STORES_MEMORY_SHARE = 1 / 32
 /** Compilers run concurrently to list includes. Each takes a core while it preprocesses, and the build needs some. */
 export const REPORTED_INCLUDES_AT_ONCE_MAX = 4
-/** The preprocessed text that one of them may print. A source that uses much of Boost has 10 MiB. */
-export const REPORTED_INCLUDES_TEXT_MAX_BYTES = 64 * MIB
 /**
  * Files whose digest and directives are saved for the next start (about 0.3 KiB each), and the total saved size. Per
  * 1,000 files, loading takes 4 ms and saving 2 ms.

@@ -6,7 +6,13 @@ import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
 import type { Executor, Finished, Job, Outcome, Writing } from '../../contract/action.ts'
 import type { LocalEnd, LocalRunner, RunChanges } from '../../contract/local-run.ts'
 import type { LauncherCall } from '../calls/call.ts'
-import { type ChildResult, type LauncherConnection, printAll, showsOrder } from '../calls/launcher-connection.ts'
+import {
+  type ChildRequest,
+  type ChildResult,
+  type LauncherConnection,
+  printAll,
+  showsOrder,
+} from '../calls/launcher-connection.ts'
 import { slotFor } from '../calls/suspension.ts'
 import { captureRun, inspected } from './captured-run.ts'
 import { compileGuess } from './compile-in-place.ts'
@@ -148,7 +154,7 @@ async function runCaptured(
   const transcript = hadEffect && new Transcript(launcher)
   const init = {
     argv: [compiler, ...(reader.ownFormat?.args ?? []), ...(action.localArgs ?? []), ...args],
-    start: launcher.run.bind(launcher),
+    start: (request: ChildRequest) => job.caching?.runLocally?.(request, launcher) ?? launcher.run(request),
     onOutput: showOutput ?? transcript?.add,
     writing,
     memory: resultMemory,

@@ -13,7 +13,7 @@ import type { PeerId } from '../../../src/protocols/mesh.ts'
 import type { TreeJob } from '../../../src/tools/cc/plans/tree-packer.ts'
 import { REQUEST, shipmentOf } from '../worker/worker-rig.ts'
 import { type AgentWorld, agentBench, BOX, COMPILE, compiled, PI, preprocessed, refusal } from './agent-rig.ts'
-import { FakeLauncher, printedLocal } from './fake-launcher.ts'
+import { confirmedRun, FakeLauncher, printedLocal } from './fake-launcher.ts'
 
 const CWD = '/home/ada/project'
 const NO_CLOCKS = { usesDate: false, usesTime: false, usesTimestamp: false }
@@ -237,7 +237,8 @@ test('what failed elsewhere is not kept, and those who wait for it are let go', 
   assert.deepEqual([cache.kept, cache.ended], [[], [0]])
 })
 
-/** When main.c was last changed. */
+const RULE = Buffer.from('main.o: main.c\n')
+
 /** A compile that has to run here, over files that were at rest long before. */
 function alone(options: { readonly objectTime?: 'fresh' | 'stale'; readonly changes?: boolean } = {}) {
   const { objectTime = 'fresh', changes = false } = options
@@ -247,11 +248,13 @@ function alone(options: { readonly objectTime?: 'fresh' | 'stale'; readonly chan
   Object.assign(agent.components.treePacker, {
     pack: async () => ({ ...treeOf(), inputs: () => ({ files: pathsIn(CWD, ['main.c']), probed: [] }) }),
   })
+  Object.assign(agent.components.files, { read: () => RULE })
   const now = systemClock.wallTime()
   files.now = now - 60_000
   files.write(`${CWD}/main.c`, 'int main(void) { return 0; }\n')
   if (objectTime === 'stale') files.write(`${CWD}/main.o`, 'OLD')
-  const launcher = new FakeLauncher(COMPILE, [], () => {
+  const launcher = new FakeLauncher(COMPILE, [], ({ argv }) => {
+    if (argv.includes('-M')) return { stdout: RULE }
     files.now = now + 1_000
     if (objectTime === 'fresh') files.write(`${CWD}/main.o`, 'HERE')
     if (changes) files.write(`${CWD}/main.c`, 'int main(void) { return 1; }\n')
@@ -278,7 +281,7 @@ test('what was compiled here is kept too, with what it printed', async () => {
   await serve()
   assert.deepEqual(launcher.verbs, [
     printedLocal('no-peers'),
-    `run /usr/bin/gcc ${COMPILE.join(' ')}`,
+    ...confirmedRun(COMPILE),
     'print stderr main.c:1: warning',
     'exit 0',
   ])
@@ -327,7 +330,7 @@ for (const [what, later, keeps] of [
   test(`what was compiled here ${what}`, async () => {
     const { agent, cache, launcher, serve } = alone()
     let held = '-c main.c -o main.o'
-    Object.assign(agent.components.files, { read: () => Buffer.from(held) })
+    Object.assign(agent.components.files, { read: (path: string) => (path.endsWith('.d') ? RULE : Buffer.from(held)) })
     Object.assign(launcher.hello, { args: ['@args'] })
     const run = launcher.run.bind(launcher)
     launcher.run = (request) => {
@@ -403,7 +406,7 @@ test('on a terminal, too, what was compiled here is kept, and says what it says 
   Object.assign(launcher.hello, { stderrIsTerminal: true, env: ['LC_ALL=C.UTF-8', 'TERM=xterm'] })
   await serve()
   assert.deepEqual(launcher.verbs.slice(1), [
-    `run /usr/bin/gcc -fdiagnostics-color=always ${COMPILE.join(' ')}`,
+    ...confirmedRun(['-fdiagnostics-color=always', ...COMPILE]),
     'run stty size',
     'print stderr main.c:1: warning',
     'exit 0',

@@ -8,7 +8,7 @@ import type { TreeJob } from '../../../src/tools/cc/plans/tree-packer.ts'
 import { SimClock } from '../../sim/clock.ts'
 import { REQUEST, shipmentOf } from '../worker/worker-rig.ts'
 import { agentBench, PI } from './agent-rig.ts'
-import { FakeLauncher, printedLocal } from './fake-launcher.ts'
+import { confirmedRun, FakeLauncher, printedLocal } from './fake-launcher.ts'
 
 const CWD = '/home/ada/project'
 const LINK = ['-o', 'conftest', 'conftest.c'] as const
@@ -92,6 +92,7 @@ async function unknown(trees = [treeOf(), treeOf()]) {
     return tree && { ...tree, inputs }
   }
   Object.assign(agent.components.treePacker, { packLocalOnly })
+  Object.assign(agent.components.files, { read: () => Buffer.from('conftest: conftest.c\n') })
   const now = clock.wallTime()
   files.now = now - 8
   files.write(`${CWD}/conftest.c`, 'int main(void) { return 0; }\n')
@@ -109,7 +110,7 @@ const BETWEEN_SECONDS_MS = 500
 test('an unknown configure test runs here and is kept, its source written a moment ago', async () => {
   const { agent, cache, launcher } = await unknown()
   await agent.serve(launcher)
-  assert.deepEqual(launcher.verbs, [`run /usr/bin/gcc ${LINK.join(' ')}`, 'exit 0'])
+  assert.deepEqual(launcher.verbs, [...confirmedRun(LINK), 'exit 0'])
   assert.deepEqual(cache.kept, [{ ...PROGRAM, costMs: 1 }])
 })
 
@@ -214,7 +215,7 @@ test('after any number of misses, a test is scanned before its compiler starts, 
       },
     })
     await agent.serve(launcher)
-    assert.deepEqual(launcher.verbs.slice(0, 2), ['scan', `run /usr/bin/gcc ${LINK.join(' ')}`])
+    assert.deepEqual(launcher.verbs.slice(0, 3), ['scan', ...confirmedRun(LINK)])
   }
 })
 
@@ -222,6 +223,6 @@ test('a test of a build with --no-remote is stored as private', async () => {
   const { agent, cache, launcher } = await unknown()
   Object.assign(launcher.hello, { env: [...launcher.hello.env, 'HG_REMOTE=off'] })
   await agent.serve(launcher)
-  assert.deepEqual(launcher.verbs, [`run /usr/bin/gcc ${LINK.join(' ')}`, 'exit 0'])
+  assert.deepEqual(launcher.verbs, [...confirmedRun(LINK), 'exit 0'])
   assert.deepEqual(cache.kept, [{ ...PROGRAM, costMs: 1, isPrivate: true }])
 })

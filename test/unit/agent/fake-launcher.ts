@@ -60,7 +60,7 @@ export class FakeLauncher implements LauncherConnection {
   }
 
   async run(request: ChildRequest): Promise<ChildResult | undefined> {
-    this.verbs.push(`run ${request.argv.join(' ')}`)
+    this.verbs.push(`run ${request.argv.join(' ').replace(/hg-[0-9a-f]+\.d/, 'hg-X.d')}`)
     const result = this.#children(request)
     if (result === undefined) return undefined
     const none = new Uint8Array()
@@ -104,4 +104,9 @@ export class FakeLauncher implements LauncherConnection {
 /** The verb of a launcher that says of a single compile why it stayed. */
 export function printedLocal(reason: LocalReason): string {
   return `print stderr ${announcedReason(reason, reasonText(reason, 'cc')).trim()}`
+}
+
+/** What a launcher is told for a local run that the compiler is to confirm. */
+export function confirmedRun(args: readonly string[]): readonly string[] {
+  return ['temporary /tmp/hg-X.d', `run /usr/bin/gcc -MD -MF /tmp/hg-X.d -Wdate-time ${args.join(' ')}`]
 }

@@ -43,6 +43,7 @@ function bench(read: string, world: AgentWorld = {}, ...generated: readonly stri
   Object.assign(components, {
     cache: { ...components.cache, store, storeLater: store },
     cacheRules: { ...components.cacheRules, overrule },
+    files: { ...components.files, read: () => rule },
     runInNode: async (argv: readonly string[]) => {
       seen.queries.push(argv.includes('-M') ? 'list' : 'preprocess')
       return { exitCode: 0, stdout: rule, stderr: NONE, overflowed: false, cpuMs: 1 }
@@ -63,32 +64,31 @@ function bench(read: string, world: AgentWorld = {}, ...generated: readonly stri
   return { compile, seen, checks: components.scannerChecks }
 }
 
-for (const [where, world] of [
-  ['peer', {}],
-  ['local', { peers: [] }],
+const LOCAL = { peers: [] }
+
+for (const [where, world, list, args, queries] of [
+  ['peer', {}, 'its dependency file', ['-MD'], []],
+  ['local', LOCAL, 'its dependency file', ['-MD'], []],
+  ['local', LOCAL, 'a list from the same run', [], []],
+  ['local', LOCAL, 'a list that also has the system headers', ['-MMD'], ['list']],
 ] as const) {
-  for (const [list, args] of [
-    ['its dependency file', ['-MD']],
-    ['a list of its own', []],
-  ] as const) {
-    test(`a ${where} compile is stored if ${list} names only files of its tree`, async () => {
-      const { compile, seen } = bench('./main.c', world)
-      assert.equal((await compile(...args)).place?.at, where)
-      assert.deepEqual([seen.stored, seen.queries], [1, args.length === 0 ? ['list'] : []])
-    })
+  test(`a ${where} compile is stored if ${list} names only files of its tree`, async () => {
+    const { compile, seen } = bench('./main.c', world)
+    assert.equal((await compile(...args)).place?.at, where)
+    assert.deepEqual([seen.stored, seen.queries], [1, queries])
+  })
 
-    test(`a ${where} compile is neither stored nor taken from a peer if ${list} names another`, async () => {
-      const { compile, seen, checks } = bench('main.c missed.h', world)
-      const { place, unstored } = await compile(...args)
-      assert.deepEqual([place?.at, seen.stored], ['local', 0])
-      assert.deepEqual(unstored, { reason: 'unlisted-input', cause: 'missed.h' })
-      assert.ok(seen.withdrawn > 0, 'a replica may have stored it')
-      assert.deepEqual(checks.all(), [{ source: `${CWD}/main.c`, file: 'missed.h' }])
+  test(`a ${where} compile is neither stored nor taken from a peer if ${list} names another`, async () => {
+    const { compile, seen, checks } = bench('main.c missed.h', world)
+    const { place, unstored } = await compile(...args)
+    assert.deepEqual([place?.at, seen.stored], ['local', 0])
+    assert.deepEqual(unstored, { reason: 'unlisted-input', cause: 'missed.h' })
+    assert.ok(seen.withdrawn > 0, 'a replica may have stored it')
+    assert.deepEqual(checks.all(), [{ source: `${CWD}/main.c`, file: 'missed.h' }])
 
-      assert.deepEqual((await compile(...args)).noTree, { reason: 'scanner-mismatch', cause: 'missed.h' })
-      assert.ok(seen.queries.includes('preprocess'), 'it is keyed by its text from now on')
-    })
-  }
+    assert.deepEqual((await compile(...args)).noTree, { reason: 'scanner-mismatch', cause: 'missed.h' })
+    assert.ok(seen.queries.includes('preprocess'), 'it is keyed by its text from now on')
+  })
 }
 
 test('a source is keyed by its text once a header that it does not read has appeared during its compile', async () => {
@@ -99,23 +99,18 @@ test('a source is keyed by its text once a header that it does not read has appe
   assert.deepEqual(checks.all(), [], 'the scanner was not wrong')
 })
 
-test('the compiler lists the inputs of the first compile with each set of options, and of a sample', async () => {
+test('the preprocessor is asked for time macros if the compile has silenced their warning', async () => {
   const { compile, seen } = bench('main.c')
-  for (let count = 0; count < 64; count += 1) await compile(`-DNAME=${count}`)
-  assert.equal(seen.queries.length, 2)
-  await compile('-Iother')
-  await compile('-Iother2', '-MMD')
-  assert.equal(seen.queries.length, 4)
+  await compile('-w')
+  assert.deepEqual([seen.stored, seen.queries], [1, ['preprocess']])
 })
 
-test('a mismatch outlasts a restart, has its options checked every time, and shows in `hg doctor`', async () => {
+test('a mismatch outlasts a restart, and shows in `hg doctor`', async () => {
   const saved: Uint8Array[] = []
   const file = { read: () => saved.at(-1), write: async (bytes: Uint8Array) => void saved.push(bytes) }
   const start = () => new ScannerChecks({ clock: systemClock, log: silentLog, file })
   const first = start()
-  assert.deepEqual([first.isDue('options'), first.isDue('options')], [true, false])
-  first.noteMismatch('options', { source: '/p/a.c', file: 'missed.h' })
-  assert.deepEqual([first.isDue('options'), first.isDue('options')], [true, true])
+  first.noteMismatch({ source: '/p/a.c', file: 'missed.h' })
   await first.stop()
 
   const second = start()

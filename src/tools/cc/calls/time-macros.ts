@@ -1,4 +1,7 @@
+import { asBuffer } from '../../../base/data/bytes.ts'
 import type { ClockUse } from '../../../cache/cacheable.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { FAMILIES } from '../families/families.ts'
 
 /** Combines the time macros found in a compile's files with its arguments, which can use or redefine them. */
 export function clockUse(inFiles: ClockUse, args: readonly string[]): ClockUse {
@@ -24,3 +27,28 @@ export function clockUse(inFiles: ClockUse, args: readonly string[]): ClockUse {
 
 const CLOCK = /__(?:DATE|TIME|TIMESTAMP)__/g
 const DEFINED = /^__(?:DATE|TIME|TIMESTAMP)__(?=$|=)/
+
+/** Makes a compiler report each time macro that it expands, however its name was made. It changes nothing else. */
+export const TIME_WARNING = '-Wdate-time'
+/** The same as an error. gcc records this option in objects for LTO. */
+export const TIME_ERROR = '-Werror=date-time'
+
+/** The variables that go with that option. */
+export function timeCheckVariables({ family, target }: Pick<Toolchain, 'family' | 'target'>): readonly string[] {
+  return writesTimestamps(target) ? [] : FAMILIES[family].outputs.rejectsTimeWith
+}
+
+/** Whether the linkers and assemblers for a target take timestamps from SOURCE_DATE_EPOCH. */
+export function writesTimestamps(target: string): boolean {
+  return /mingw|cygwin|windows|msys|uefi/.test(target)
+}
+
+/** Whether a compiler has given that warning, or has rejected those variables. */
+export function reportsTimeMacro(stderr: Uint8Array): boolean {
+  return stderr.length > 0 && /W(?:error=)?date-time|SOURCE_DATE_EPOCH/.test(asBuffer(stderr).toString('latin1'))
+}
+
+/** Whether an argument may silence that warning, or remove its name from the message. */
+export function hidesTimeWarning(arg: string): boolean {
+  return /(?:^|,)-(?:w|-no-warnings|Wno-(?:date-time|everything)|fno-diagnostics-show-option)(?:,|$)/.test(arg)
+}

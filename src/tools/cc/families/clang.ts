@@ -42,6 +42,7 @@ export const CLANG: Family = {
     warnsOfMissingSysroot: true,
     identifiesFilesByInode: true,
     mayConvertBackslashes: true,
+    skipsUnicodeSpaces: true,
     shortensSystemPaths: false,
   },
   precompiled: {
@@ -64,6 +65,7 @@ export const CLANG: Family = {
     honoursEpochSince: undefined,
     mapsAllFileNames: false,
     mapsSince: { fileNames: 14, functionNames: 19, literalOptions: 14 },
+    rejectsTimeWith: [],
     variesDwoId: false,
     namesOpenMpAfterInodes: true,
     stampsWithoutSeed: false,

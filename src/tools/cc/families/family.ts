@@ -93,6 +93,8 @@ interface IncludeTraits {
   readonly identifiesFilesByInode: boolean
   /** Whether options or the target can make a backslash in a header's name a separator on any system. */
   readonly mayConvertBackslashes: boolean
+  /** Whether a no-break space and the like separate tokens, although not in preprocessed text. */
+  readonly skipsUnicodeSpaces: boolean
   /** Whether a system header is called by its canonical absolute path if that is shorter. */
   readonly shortensSystemPaths: boolean
 }
@@ -143,6 +145,8 @@ interface OutputTraits {
    * win; to map the paths in C functions' names; and to hide no path in split DWARF, sanitizers' data and precompiled headers.
    */
   readonly mapsSince: Readonly<Record<'fileNames' | 'functionNames' | 'literalOptions', number>>
+  /** Variables that make it reject `__DATE__` and `__TIME__` where `-Wdate-time` is silent, as in system headers. */
+  readonly rejectsTimeWith: readonly string[]
   /** Whether the ID of optimized code's `.dwo` may differ from run to run, so that no two compiles can prove it equal. */
   readonly variesDwoId: boolean
   /** Whether `-fopenmp` puts the inode of a source into the names of functions. */

@@ -43,6 +43,7 @@ export const GCC: Family = {
     warnsOfMissingSysroot: false,
     identifiesFilesByInode: false,
     mayConvertBackslashes: false,
+    skipsUnicodeSpaces: false,
     shortensSystemPaths: true,
   },
   precompiled: {
@@ -65,6 +66,8 @@ export const GCC: Family = {
     honoursEpochSince: 7,
     mapsAllFileNames: true,
     mapsSince: { fileNames: 0, functionNames: 0, literalOptions: 12 },
+    // It parses the value only when it expands one of these macros (`cb_get_source_date_epoch`).
+    rejectsTimeWith: ['SOURCE_DATE_EPOCH=unknown'],
     variesDwoId: true,
     namesOpenMpAfterInodes: false,
     stampsWithoutSeed: true,

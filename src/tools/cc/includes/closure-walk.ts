@@ -1,4 +1,9 @@
-import { INCLUDE_CLOSURE_FILES_MAX, INCLUDE_CLOSURE_MISSING_MAX } from '../../../base/limits/limits.ts'
+import {
+  INCLUDE_CLOSURE_FILES_MAX,
+  INCLUDE_CLOSURE_MISSING_MAX,
+  INCLUDE_FILE_MAX_BYTES,
+  SOURCE_MAX_BYTES,
+} from '../../../base/limits/limits.ts'
 import { absolutePath } from '../../../base/paths/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
@@ -62,6 +67,8 @@ export class ClosureWalk {
   readonly computed: PendingInclude[] = []
   /** Each with the file that defines it. */
   readonly watchedMacros: (WatchedMacro & { readonly path: string })[] = []
+  /** A project's file with the beginning of a name that macros may paste together. */
+  pasting: FileEntry | undefined
   /** Whether a file is included by the assembler's `.include`. */
   includesAssembly = false
   /** The index of a skipped directory that may hold a header after all. The traversal is then void. */
@@ -214,13 +221,20 @@ export class ClosureWalk {
     }
   }
 
-  /** Gives up if the file is unreadable, or another thread has yet to scan it. */
+  /** Gives up if the file is unreadable or too large, or another thread has yet to scan it. */
   #open(node: IncludeNode): boolean {
+    if (this.#exceeds(node.entry, SOURCE_MAX_BYTES)) return false
     this.#pending = this.#scanLarge && this.#files.pendingFact(node.entry, DIRECTIVES, this.#scanLarge)
     if (node.scan === undefined) this.#pending ??= this.#scannedAhead(node)
     const isOpen = this.#pending === undefined && this.#graph.open(node, this.#request.cwd).scan !== undefined
     if (!isOpen) this.giveUp('unreadable', node.entry.path)
     return isOpen
+  }
+
+  #exceeds({ path, stat }: FileEntry, maxBytes: number): boolean {
+    const isTooLarge = stat !== undefined && stat.size > maxBytes
+    if (isTooLarge) this.giveUp('too-large', path)
+    return isTooLarge
   }
 
   /** Whatever is noted here must keep a node from being `isOrdinary`. */
@@ -229,6 +243,8 @@ export class ClosureWalk {
     const { cwd } = this.#request
     if (node.embeds) this.#embeds = true
     if (entry.stat?.link !== undefined) this.#enterTarget(node, entry.stat.link)
+    if (scan.hasUnicodeSpace && FAMILIES[this.#request.family].includes.skipsUnicodeSpaces)
+      this.giveUp('unicode-space', entry.path)
     if (scan.opaque !== undefined) this.giveUp(scan.opaque, entry.path)
     if (scan.usesDate) this.#uses.usesDate = true
     if (scan.usesTime) this.#uses.usesTime = true
@@ -236,8 +252,12 @@ export class ClosureWalk {
     for (const macro of scan.watchedMacros) this.watchedMacros.push({ ...macro, path: entry.path })
     if (scan.usesModules && entry === this.#found[0]) this.#uses.usesModules = true
     if (namesFiles) this.#noteNaming(scan)
+    if (node.mayNameFiles) this.#notePossibleNaming(scan)
+    if (node.mayNameFiles && scan.mayPasteBuiltin) this.pasting ??= entry
     if (marksSystem) this.#naming.marksSystem = true
     for (const request of scan.computed) {
+      // Every C++ source reaches such a test in libstdc++, whose names no program may define as macros.
+      if (request.form === 'words' && entry.path.includes('/include/c++/')) continue
       this.computed.push({ file: entry, includer: { folder: entry.folder.path, index, cwd }, request })
     }
   }
@@ -271,6 +291,13 @@ export class ClosureWalk {
       if (start === 'marker' && name.startsWith('/')) this.#lines.linePaths.push(name)
   }
 
+  #notePossibleNaming({ asserts, namesOwnFunction, mayPasteBuiltin }: DirectiveScan): void {
+    const { skipsAssertions, hasPathsInFunctionNames } = this.#request
+    const namesFunctions = namesOwnFunction && hasPathsInFunctionNames === true
+    this.#naming.namesFiles ||= mayPasteBuiltin || namesFunctions || (asserts && !skipsAssertions)
+    this.#naming.namesFunctions ||= namesFunctions
+  }
+
   /** An `#include` that finds its file needs no note, since a compile that succeeded without the file has skipped it. */
   #noteAbsolute({ mayMove, request, nodes, present }: Resolution): void {
     if (!mayMove) return
@@ -286,6 +313,7 @@ export class ClosureWalk {
     for (const entry of resolution.entered) if (entry.state !== 'folder') this.#nonFolders.add(entry)
     if (this.#missing.length > INCLUDE_CLOSURE_MISSING_MAX) this.giveUp('too-many-files')
     for (const entry of resolution.present) {
+      this.#exceeds(entry, INCLUDE_FILE_MAX_BYTES)
       this.addFound(entry)
       this.probed.push(entry)
     }

@@ -44,6 +44,7 @@ export function resolveComputed(
   const given = options.map(definitionFromOption)
   const defined = (macro: string) => definitionsOf(table, macro, given, entries)
   if (request.form === 'probe') return probedNames(table, request, { options, defined }, entries)
+  if (request.form === 'words') return { requests: [], unresolved: mayExpand(request.macro, defined) }
   const requests: FoundRequest[] = []
   const visited = new Set<string>()
   const waiting = [request.macro]

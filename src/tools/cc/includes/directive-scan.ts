@@ -3,7 +3,7 @@
  * every change to the rules in `scan-*.ts`, `directive-lines.ts`, `header-name.ts` or `text-scanner.ts`. Scans are
  * saved across restarts (`saved-memory.ts`), and those of another version are discarded.
  */
-export const SCAN_RULES_VERSION = 15
+export const SCAN_RULES_VERSION = 16
 
 /** Where the search for a name begins. */
 export type SearchStart =
@@ -54,6 +54,8 @@ export type ComputedForm =
   | 'more'
   /** `#define NAME(x) __has_include(x)` or `#define NAME __has_include`: each call of NAME tests for a header. */
   | 'probe'
+  /** `#define HAS_X __has_include(<x.h>)`: any word of that name may be a macro. The name stands in place of the macro. */
+  | 'words'
 
 /** Why the files that a source refers to cannot be determined without preprocessing it. */
 export type OpaqueReason =
@@ -94,6 +96,14 @@ export interface DirectiveScan {
   readonly namesFiles: boolean
   /** Whether one of those ways is a function's full name, which may hold the path of a lambda or an unnamed type. */
   readonly namesFunctions: boolean
+  /** Uses `assert`. A macro can turn its expansion, and so a path, into a string that the compiler measures. */
+  readonly asserts: boolean
+  /** Uses `__func__`, which for clang may hold the path of a lambda if the function converts to its type. */
+  readonly namesOwnFunction: boolean
+  /** Has an identifier with which a pasted `__FILE__` or `__has_include` could begin. */
+  readonly mayPasteBuiltin: boolean
+  /** Has a character outside comments and literals that clang may take for a space. */
+  readonly hasUnicodeSpace: boolean
   /** Whether a `#line` may take its path from a macro. */
   readonly computesLinePath: boolean
   /** `#pragma GCC system_header`. */

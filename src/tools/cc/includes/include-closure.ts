@@ -27,6 +27,10 @@ export interface ClosureRequest {
   readonly probed?: readonly string[]
   /** Values of `-D`. */
   readonly defines: readonly string[]
+  /** Whether the command line defines `NDEBUG`. */
+  readonly skipsAssertions?: boolean
+  /** Whether even `__func__` may hold a path. */
+  readonly hasPathsInFunctionNames?: boolean
   /** Whether `"x"` is also looked for beside the files that lead to the including one, as clang does for MSVC targets. */
   readonly searchesIncluders?: boolean
   /** The directives that the compiler reported. If given, the macros of computed includes need not be resolved. */
@@ -55,6 +59,8 @@ export type UnresolvedReason =
   /** A precompiled header without its source: its inputs, which diagnostics may quote, are unknown. */
   | 'precompiled-alone'
   | 'too-many-files'
+  | 'too-large'
+  | 'unicode-space'
   /** The compiler does not report its search path, or an option changes it in an unsupported way. */
   | 'search-path'
   /** One file has several paths, and it may matter which of them clang takes for the real one. */

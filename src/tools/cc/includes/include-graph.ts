@@ -9,7 +9,7 @@ import type { DirectiveScan, IncludeRequest } from './directive-scan.ts'
 import { joinedPath } from './header-name.ts'
 import { DIRECTIVES } from './scan-directives.ts'
 import type { SearchPath } from './search-path.ts'
-import { isStandardHeader, isSystemHeader } from './system-headers.ts'
+import { isProjectHeader, isStandardHeader, isSystemHeader } from './system-headers.ts'
 
 /** A file together with the search directory it was found in, which determines what `#include_next` means in it. */
 export interface IncludeNode {
@@ -21,6 +21,8 @@ export interface IncludeNode {
   /** As in `IncludeClosure`. */
   readonly namesFiles: boolean
   readonly marksSystem: boolean
+  /** Whether its scan has found a use that names files only with some options or compilers. */
+  readonly mayNameFiles: boolean
   /** Whether it has `#embed "x"`. */
   readonly embeds: boolean
   /** Whether its includes are all that it adds to a closure, as with nearly all headers. */
@@ -68,6 +70,7 @@ interface Location {
 
 interface Node extends IncludeNode {
   namesFiles: boolean
+  mayNameFiles: boolean
   marksSystem: boolean
   embeds: boolean
   isOrdinary: boolean
@@ -151,6 +154,7 @@ export class IncludeGraph {
       entry,
       index,
       namesFiles: false,
+      mayNameFiles: false,
       marksSystem: false,
       embeds: false,
       isOrdinary: false,
@@ -191,10 +195,13 @@ export class IncludeGraph {
     node.version = node.entry.version
     node.scan = scan
     node.namesFiles = scan?.namesFiles === true && !isStandardHeader(node.entry.path)
+    const mayName = scan !== undefined && (scan.asserts || scan.namesOwnFunction || scan.mayPasteBuiltin)
+    node.mayNameFiles = mayName && isProjectHeader(node.entry.path)
     node.marksSystem = scan?.marksSystem === true && !isSystemHeader(node.entry.path)
     const requests = scan?.requests.filter((request) => this.#isFollowed(request)) ?? []
     node.embeds = requests.some(({ start }) => start === 'embed-quote')
-    const isSpecial = node.namesFiles || node.marksSystem || node.embeds || node.entry.stat?.link !== undefined
+    const isSpecial =
+      node.namesFiles || node.mayNameFiles || node.marksSystem || node.embeds || node.entry.stat?.link !== undefined
     node.isOrdinary = !isSpecial && scan !== undefined && hasOnlyIncludes(scan)
     node.resolutions = requests.map((request) => this.#search(includer, request))
     return node
@@ -336,7 +343,7 @@ export class IncludeGraph {
 }
 
 function hasOnlyIncludes(scan: DirectiveScan): boolean {
-  const uses = scan.usesDate || scan.usesTime || scan.usesTimestamp || scan.usesModules
+  const uses = scan.usesDate || scan.usesTime || scan.usesTimestamp || scan.usesModules || scan.hasUnicodeSpace
   return !uses && scan.opaque === undefined && scan.computed.length + scan.watchedMacros.length === 0
 }
 

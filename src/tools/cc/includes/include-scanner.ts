@@ -19,19 +19,21 @@ import type { ClosureRequest, IncludeClosure } from './include-closure.ts'
 import { IncludeGraph, SharedTables } from './include-graph.ts'
 import { inertRanges } from './inert-text.ts'
 import { isMacroUsed } from './macro-uses.ts'
+import { mayPasteProbe } from './pasted-names.ts'
 import type { ReportedInclude } from './reported-includes.ts'
 import { scanAssembly } from './scan-assembly.ts'
 import { DIRECTIVES } from './scan-directives.ts'
 import { ScanFindings } from './scan-findings.ts'
 import { type SearchPath, withoutLeading } from './search-path.ts'
 import { readingsOf } from './source-text.ts'
+import { isProjectHeader } from './system-headers.ts'
 import { TextScanner } from './text-scanner.ts'
 
 /** CMake and automake put a target's own source and build directories first. Each one more may cost a useless traversal. */
 const SKIPPED_FOLDERS_MAX = 3
 
 /** Matches a value of `-D` that may make the compiler or the assembler look for a file. */
-const LOOKS_UP = /=.*(?:__has_(?:include|embed)|\.inc(?:bin|lude)(?:[ \t"\\]|$))/is
+const LOOKS_UP = /=.*(?:__has_(?:include|embed|(?![a-z]))|\.inc(?:bin|lude)(?:[ \t"\\]|$))/is
 
 /**
  * Computes include closures from cached include graphs. The search paths of a project often differ only in leading
@@ -71,6 +73,10 @@ export class IncludeScanner {
     if (walk.neededFolder !== undefined) {
       this.#skippable.set(key, walk.neededFolder)
       return this.closure(request)
+    }
+    if (walk.pasting !== undefined && walk.resolved) {
+      const own = walk.texts().filter(({ path }) => isProjectHeader(path))
+      if (mayPasteProbe(this.#files, own, request.defines)) walk.giveUp('computed-probe', walk.pasting.path)
     }
     const assembled = request.assembled || walk.includesAssembly
     const hiding = assembled

@@ -5,7 +5,7 @@ type InertRange = readonly [from: number, to: number]
 
 /**
  * Returns the ranges of comments and literals, where macros are not expanded, in order. `text` must have its lines
- * spliced. Returns undefined if the ranges are ambiguous.
+ * spliced. Returns undefined if the ranges are ambiguous or too many.
  */
 export function inertRanges(text: string): readonly InertRange[] | undefined {
   if (UNSURE.test(text)) return undefined
@@ -20,7 +20,7 @@ export function inertRanges(text: string): readonly InertRange[] | undefined {
       if (number) continue
     }
     const to = opening.startsWith('/') ? commentEnd(text, from) : literalEnd(text, from)
-    if (to === undefined) return undefined
+    if (to === undefined || ranges.length === RANGES_MAX) return undefined
     ranges.push([from, to])
     OPENING.lastIndex = to
   }
@@ -38,6 +38,9 @@ export function isInert(ranges: readonly InertRange[], at: number): boolean {
   const start = ranges[low]?.[0]
   return start !== undefined && start <= at
 }
+
+/** Each takes some 50 bytes. SQLite's amalgamation has 40,000. */
+const RANGES_MAX = 500_000
 
 /** Ambiguous constructs: C has no raw strings, and in C90 `//*` is a slash and a comment. */
 const UNSURE = /(?<!\w)(?:u8|[uUL])?R"|\/\/\*/

@@ -1,5 +1,5 @@
 import { Slots } from '../../../base/async/slots.ts'
-import { REPORTED_INCLUDES_AT_ONCE_MAX, REPORTED_INCLUDES_TEXT_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { REPORTED_INCLUDES_AT_ONCE_MAX, SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { disk } from '../../../inputs/reads.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
@@ -66,7 +66,7 @@ export class ReportedIncludes {
       invocation.language,
       invocation.source,
     ]
-    const maxBytes = REPORTED_INCLUDES_TEXT_MAX_BYTES
+    const maxBytes = SOURCE_MAX_BYTES
     const answer = await this.#processes.ask(argv, { cwd, env: Object.fromEntries(env), maxBytes })
     if (answer?.exitCode !== 0) return undefined
     return hiddenFromText(invocation, { text: answer.stdout, precompiled }) ? undefined : includesIn(answer.stdout)

@@ -24,7 +24,7 @@ const STARTS: Readonly<Record<SearchStart, string>> = {
 }
 const PURPOSES: Readonly<Record<IncludePurpose, string>> = { text: 't', presence: 'p' }
 const DIRECTIVES: Readonly<Record<ComputedRequest['directive'], string>> = { include: 'i', other: 'o' }
-const FORMS: Readonly<Record<ComputedForm, string>> = { name: '1', more: '0', probe: 'p' }
+const FORMS: Readonly<Record<ComputedForm, string>> = { name: '1', more: '0', probe: 'p', words: 'w' }
 const OPAQUE: Readonly<Record<OpaqueReason, string>> = {
   'computed-include': 'ci',
   'assembler-include': 'ai',
@@ -41,6 +41,10 @@ const FLAGS = {
   usesModules: 'm',
   namesFiles: 'f',
   namesFunctions: 'p',
+  asserts: 'a',
+  namesOwnFunction: 'o',
+  mayPasteBuiltin: 'u',
+  hasUnicodeSpace: 'w',
   computesLinePath: 'l',
   marksSystem: 'y',
 } as const
@@ -103,6 +107,10 @@ export function scanFromRow(row: unknown): DirectiveScan | undefined {
     usesModules: is('usesModules'),
     namesFiles: is('namesFiles'),
     namesFunctions: is('namesFunctions'),
+    asserts: is('asserts'),
+    namesOwnFunction: is('namesOwnFunction'),
+    mayPasteBuiltin: is('mayPasteBuiltin'),
+    hasUnicodeSpace: is('hasUnicodeSpace'),
     computesLinePath: is('computesLinePath'),
     marksSystem: is('marksSystem'),
   }

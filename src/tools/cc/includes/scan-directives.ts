@@ -5,9 +5,10 @@ import type { DirectiveScan, IncludePurpose, SearchStart } from './directive-sca
 import { decodeName, unescaped } from './header-name.ts'
 import { ScanFindings } from './scan-findings.ts'
 import { scanNeedles } from './scan-needles.ts'
+import { scanCondition } from './scan-probe.ts'
 import { isDigit, readingsOf } from './source-text.ts'
 import { TextScanner } from './text-scanner.ts'
-import { readingsWithoutComments } from './without-comments.ts'
+import { READINGS_MAX_BYTES, readingsWithoutComments } from './without-comments.ts'
 
 /**
  * Finds a superset of the references from `bytes` to other files, ignoring `#if`. Runs in linear time and never throws.
@@ -17,7 +18,7 @@ export function scanDirectives(bytes: Uint8Array): DirectiveScan {
   const findings = new ScanFindings()
   for (const text of readingsOf(bytes)) scanText(new TextScanner(text, findings))
   // Finding the comments costs more than the scan, and few files need it.
-  if (findings.hasObstacles) {
+  if (findings.hasObstacles && bytes.length <= READINGS_MAX_BYTES) {
     findings.forgetObstacles()
     for (const text of readingsWithoutComments(bytes)) scanText(new TextScanner(text, findings))
   }
@@ -34,6 +35,7 @@ export function scanText(scanner: TextScanner): void {
 }
 
 const LETTER_E = 101
+const LETTER_F = 102
 const LETTER_I = 105
 const LETTER_L = 108
 const LETTER_M = 109
@@ -41,11 +43,11 @@ const LETTER_N = 110
 const LETTER_P = 112
 const UNDERSCORE = 95
 
-/** Nearly all directives are `#define`, `#if`, `#else` or `#endif`; two letters are enough to rule them out. */
+/** Most directives are `#define` or `#endif`; two letters are enough to rule them out. */
 function canMatter(first: number, second: number): boolean {
   if (first === LETTER_L || isDigit(first)) return true
-  if (first === LETTER_I) return second === LETTER_N || second === LETTER_M
-  if (first === LETTER_E) return second === LETTER_M
+  if (first === LETTER_I) return second === LETTER_N || second === LETTER_M || second === LETTER_F
+  if (first === LETTER_E) return second === LETTER_M || second === LETTER_L
   return first === LETTER_P || first === UNDERSCORE
 }
 
@@ -67,6 +69,7 @@ function scanDirective(scanner: TextScanner, at: number): void {
   const word = scanner.wordAt(at)
   const kind = KINDS.get(word)
   if (kind !== undefined) scanArgument(scanner, scanner.skipGap(at + word.length), kind)
+  else if (word === 'if' || word === 'elif') scanCondition(scanner, at + word.length)
   else if (word === 'pragma') scanPragma(scanner, scanner.skipGap(at + word.length))
   else if (word === 'line') scanLine(scanner, scanner.skipGap(at + word.length))
   else if (isDigit(word.charCodeAt(0))) scanMarker(scanner, at)

@@ -22,6 +22,10 @@ export class ScanFindings {
   usesModules = false
   namesFiles = false
   namesFunctions = false
+  asserts = false
+  namesOwnFunction = false
+  mayPasteBuiltin = false
+  hasUnicodeSpace = false
   computesLinePath = false
   marksSystem = false
 
@@ -52,7 +56,7 @@ export class ScanFindings {
   /** Whether a finding may keep a compile out of the cache. */
   get hasObstacles(): boolean {
     const usesClock = this.usesDate || this.usesTime || this.usesTimestamp || this.#watchedMacros.size > 0
-    return usesClock || this.usesModules || this.opaque !== undefined || this.#computed.size > 0
+    return usesClock || this.usesModules || this.hasUnicodeSpace || this.opaque !== undefined || this.#computed.size > 0
   }
 
   forgetObstacles(): void {
@@ -63,6 +67,7 @@ export class ScanFindings {
     this.usesTime = false
     this.usesTimestamp = false
     this.usesModules = false
+    this.hasUnicodeSpace = false
   }
 
   done(): DirectiveScan {
@@ -72,8 +77,17 @@ export class ScanFindings {
     const watchedMacros = [...this.#watchedMacros.values()].filter(
       ({ tells }) => tells === 'hidesInclusion' || !this[tells],
     )
-    const { computesLinePath } = this
-    return { requests, computed: [...this.#computed.values()], opaque, watchedMacros, computesLinePath, ...uses }
+    const { computesLinePath, asserts, namesOwnFunction, mayPasteBuiltin, hasUnicodeSpace } = this
+    const naming = { computesLinePath, asserts, namesOwnFunction, mayPasteBuiltin }
+    return {
+      requests,
+      computed: [...this.#computed.values()],
+      opaque,
+      watchedMacros,
+      hasUnicodeSpace,
+      ...naming,
+      ...uses,
+    }
   }
 }
 

@@ -1,17 +1,25 @@
+import { scanFirstPieces } from './pasted-names.ts'
 import { scanAssembly } from './scan-assembly.ts'
 import { scanBuiltinMacro, scanBuiltinPastes } from './scan-builtin-macros.ts'
-import { scanProbe } from './scan-probe.ts'
+import { scanPastedProbes, scanProbe } from './scan-probe.ts'
+import { isWord } from './source-text.ts'
 import type { TextScanner } from './text-scanner.ts'
+import { hasUnicodeSpace } from './unicode-spaces.ts'
 
 /** Macros, operators, pragmas and assembler directives that may occur anywhere in a file. One pass finds them all. */
 const NEEDLE =
-  /__has_(?:include|embed)|\.[iI][nN][cC](?:[bB][iI][nN]|[lL][uU][dD][eE]|["\\&])|\.\\\\|\."[ \t]*#|__(?:DA|TI|FI)|(?:DATE|TIME|STAMP|FILE)__|__builtin_(?:FILE|source)|source_location|__PRETTY_F|_FUNCSIG|__assert|system_header|import[ \t"<:/]|module[ \t;:/]|include_alias\b|pch_preprocess\b|(?:GCC|clang)[ \t]+dependency[ \t]*\\?["<]/g
+  /__has_(?:include|embed)|\.[iI][nN][cC](?:[bB][iI][nN]|[lL][uU][dD][eE]|["\\&])|\.\\\\|\."[ \t]*#|__(?:DA|TI|FI)|(?:DATE|TIME|STAMP|FILE)__|__builtin_(?:FILE|source)|source_location|__PRETTY_F|_FUNCSIG|__assert|assert(?:_perror)?(?=\s*[(),/])|__func__|_FUNCTION|undef[ \t]+NDEBUG|-Wdate-time|system_header|import[ \t"<:/]|module[ \t;:/]|include_alias\b|pch_preprocess\b|(?:GCC|clang)[ \t]+dependency[ \t]*\\?["<]/g
 
 type NeedleScanner = (scanner: TextScanner, at: number) => void
 
-/** Handlers by the first three characters of the match. Matches that start with a dot go to `scanAssembly`. */
+/** Handlers by the match, or by its first three characters. Matches that start with a dot go to `scanAssembly`. */
 const NEEDLE_SCANNERS: Readonly<Record<string, NeedleScanner>> = {
   __h: scanProbe,
+  __func__: ownFunction,
+  _FUNCTION: ownFunction,
+  ass: assertion,
+  und: enablesAssertions,
+  '-wd': timeWarning,
   __d: scanBuiltinMacro,
   __t: scanBuiltinMacro,
   dat: scanBuiltinMacro,
@@ -42,10 +50,15 @@ export function scanNeedles(scanner: TextScanner): void {
   NEEDLE.lastIndex = 0
   for (let match = NEEDLE.exec(text); match !== null; match = NEEDLE.exec(text)) {
     const [found] = match
-    const scan = found.startsWith('.') ? scanAssembly : NEEDLE_SCANNERS[found.slice(0, 3).toLowerCase()]
+    const scan = found.startsWith('.')
+      ? scanAssembly
+      : (NEEDLE_SCANNERS[found] ?? NEEDLE_SCANNERS[found.slice(0, 3).toLowerCase()])
     scan?.(scanner, match.index)
   }
   scanBuiltinPastes(scanner)
+  scanFirstPieces(scanner)
+  scanPastedProbes(scanner)
+  scanner.findings.hasUnicodeSpace ||= hasUnicodeSpace(scanner)
 }
 
 /**
@@ -56,6 +69,25 @@ function fileNaming(scanner: TextScanner, at: number): void {
   if (scanner.isInert(at)) return
   scanner.findings.namesFiles = true
   if (!scanner.text.startsWith('__builtin_FILE', at)) scanner.findings.namesFunctions = true
+}
+
+function assertion({ text, findings }: TextScanner, at: number): void {
+  findings.asserts ||= !isWord(text.charCodeAt(at - 1))
+}
+
+/** After `#undef NDEBUG`, the command line no longer tells whether `assert` expands to a path. */
+function enablesAssertions({ findings }: TextScanner): void {
+  findings.namesFiles = true
+}
+
+/** Handles `__func__`, `__FUNCTION__` and `__builtin_FUNCTION`. */
+function ownFunction({ text, findings }: TextScanner, at: number): void {
+  findings.namesOwnFunction ||= text[at + 1] === '_' || /(?:_|__builtin)$/.test(text.slice(Math.max(0, at - 9), at))
+}
+
+/** A pragma that silences this warning keeps the compiler from reporting a use of the time. */
+function timeWarning(scanner: TextScanner, at: number): void {
+  if (/\bdiagnostic\b/.test(scanner.lineBefore(at) ?? '')) scanner.findings.usesTime = true
 }
 
 /** After `#pragma GCC system_header`, gcc refers to included files by their canonical path if that is shorter. */

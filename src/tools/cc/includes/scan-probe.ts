@@ -2,7 +2,7 @@ import type { ComputedRequest } from './directive-scan.ts'
 import { isWord } from './source-text.ts'
 import type { TextScanner } from './text-scanner.ts'
 
-const PROBES: Readonly<Record<string, keyof typeof STARTS>> = {
+export const PROBES: Readonly<Record<string, keyof typeof STARTS>> = {
   __has_include: 'include',
   __has_include__: 'include',
   __has_include_next: 'next',
@@ -44,10 +44,42 @@ export function scanProbe(scanner: TextScanner, at: number): void {
     // In a macro, the search begins at the file that uses the macro.
     else if ((literal.start === 'quote' || kind === 'next') && mayBeDefinition(before))
       findings.opaque ??= 'computed-probe'
-    else findings.request(STARTS[kind][literal.start], 'presence', literal.name)
+    else {
+      findings.request(STARTS[kind][literal.start], 'presence', literal.name)
+      if (mayBeDefinition(before) && literal.name !== '')
+        findings.compute({ purpose: 'presence', directive, macro: literal.name, form: 'words' })
+    }
   }
   // Another macro may supply the argument.
   else if (mayBeDefinition(before) || CONDITION.test(before ?? '')) findings.opaque ??= 'computed-probe'
+}
+
+/**
+ * Parts of an operator's name that `##` or a macro's argument list may join. libstdc++ pastes the name of a `struct` from
+ * `__has_`, which no condition can hold.
+ */
+const PIECE =
+  /(?<!struct )\b__has(?:_(?:[ie][a-z]{0,5})?)?\s*(?:##|%:%:|[,)])|(?:##|%:%:|[,(])\s*_?has_(?:include|embed)(?:_next)?\b|(?:##|%:%:)\s*_(?:include|embed)\b/g
+/** A header's name as an argument in a condition. Only a test for a header can use that, however its name is made. */
+const ARGUMENT = /[(,][ \t]*(?:<([\w./+-]+)>|"(\w[\w./+-]*|\.[\w./+-]+)")[ \t]*(?=[,)])/g
+const CONDITION_MAX_LENGTH = 8192
+
+/** Gives up if macros may paste `__has_include` together. */
+export function scanPastedProbes(scanner: TextScanner): void {
+  if (!scanner.text.includes('has') && !scanner.text.includes('_embed')) return
+  for (const { index } of scanner.text.matchAll(PIECE))
+    if (!scanner.isInert(index)) scanner.findings.opaque ??= 'computed-probe'
+}
+
+/** Scans the expression of an `#if` or `#elif`, which begins at `at`. */
+export function scanCondition(scanner: TextScanner, at: number): void {
+  const line = scanner.restOfLine(at, CONDITION_MAX_LENGTH) ?? ''
+  if (!line.includes('<') && !line.includes('"')) return
+  for (const { index, 1: angled, 2: quoted = '' } of line.matchAll(ARGUMENT)) {
+    // `scanProbe` knows better where these search.
+    if (/__has_\w+[ \t]*$/.test(line.slice(Math.max(0, index - 2 * LONGEST_LENGTH), index))) continue
+    scanner.findings.request(angled === undefined ? 'quote' : 'angle', 'presence', angled ?? quoted)
+  }
 }
 
 /** Matches the start of a line on which the next identifier is only named and not expanded, as after `#ifdef`. */

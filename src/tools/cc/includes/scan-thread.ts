@@ -2,7 +2,7 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { systemClock } from '../../../base/clock.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { systemSyncFiles } from '../../../base/files/system-sync-files.ts'
-import { INCLUDE_FILE_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { headerCrawl } from './header-crawl.ts'
 import { scanDirectives } from './scan-directives.ts'
 
@@ -10,7 +10,7 @@ import { scanDirectives } from './scan-directives.ts'
 
 const files = systemSyncFiles()
 if (typeof workerData === 'string') {
-  const bytes = files.read(workerData, INCLUDE_FILE_MAX_BYTES)
+  const bytes = files.read(workerData, SOURCE_MAX_BYTES)
   parentPort?.postMessage(bytes && { digest: sha256(bytes), bytes: bytes.length, scan: scanDirectives(bytes) })
 } else {
   const crawl = headerCrawl({ files, clock: systemClock }, workerData)

@@ -28,7 +28,7 @@ export function readingsOf(bytes: Uint8Array): readonly string[] {
   const text = asBuffer(bytes).toString('latin1')
   // Here and below, `includes` is many times faster than the expression that it spares.
   if (!text.includes('??') || !TRIGRAPH.test(text)) return joinLines(text)
-  return [text, text.replace(ALL_TRIGRAPHS, (trigraph) => TRIGRAPHS[trigraph] ?? trigraph)].flatMap(joinLines)
+  return [text, shortened(text, ALL_TRIGRAPHS, (trigraph) => TRIGRAPHS[trigraph] ?? '')].flatMap(joinLines)
 }
 
 /**
@@ -37,9 +37,21 @@ export function readingsOf(bytes: Uint8Array): readonly string[] {
  */
 function joinLines(text: string): readonly string[] {
   if (!hasSplice(text)) return [text]
-  const joined = text.replace(GCC_SPLICE, '')
+  const joined = shortened(text, GCC_SPLICE, () => '')
   const isDisputed = (text.includes('\r') || text.includes('\0')) && DISPUTED_SPLICE.test(text)
-  return isDisputed ? [joined, text.replace(CLANG_SPLICE, '')] : [joined]
+  return isDisputed ? [joined, shortened(text, CLANG_SPLICE, () => '')] : [joined]
+}
+
+/** Like `replace`, which keeps an object for each match until it ends, and so can take ten times the size of the text. */
+function shortened(text: string, pattern: RegExp, replacement: (match: string) => string): string {
+  let bytes: Buffer | undefined
+  let [length, from] = [0, 0]
+  for (const { 0: match, index } of text.matchAll(pattern)) {
+    bytes ??= Buffer.allocUnsafe(text.length)
+    length += bytes.write(text.slice(from, index) + replacement(match), length, 'latin1')
+    from = index + match.length
+  }
+  return bytes?.toString('latin1', 0, length + bytes.write(text.slice(from), length, 'latin1')) ?? text
 }
 
 /** Checks only the backslashes, which is three times faster than the regular expression on text without splices. */

@@ -7,12 +7,17 @@ export function isSystemHeader(path: string): boolean {
 }
 
 /**
- * Whether a header belongs to the standard library. Its macros pass file names only to that library's functions, which
- * the compiler does not inline, so the name from an `assert` appears in an object verbatim or not at all.
+ * Whether a header belongs to the standard library. It passes file names only to that library's functions, which the
+ * compiler does not inline, so such a name appears in an object verbatim or not at all.
  */
 export function isStandardHeader(path: string): boolean {
   const normal = posix.normalize(path)
   return STANDARD.test(normal) || STANDARD_IN_SDK.test(normal)
+}
+
+/** Whether a header belongs to the project, and not to the system, a compiler or an SDK. */
+export function isProjectHeader(path: string): boolean {
+  return !isSystemHeader(path) && !/\.sdk\/|\/include\/c\+\+\/|\/lib\/(?:gcc|clang)\/|\/sysroot\//.test(path)
 }
 
 /** `/usr/include/assert.h`, `/usr/include/c++/12/…`, `/usr/include/x86_64-linux-gnu/c++/12/…`, `/usr/lib/llvm-18/include/c++/v1/…`. */

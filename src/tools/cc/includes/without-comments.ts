@@ -1,4 +1,5 @@
 import { asBuffer } from '../../../base/data/bytes.ts'
+import { SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { commentEnd, isInNumber, lineEnd, literalEnd } from './inert-text.ts'
 import { readingsOf } from './source-text.ts'
 
@@ -17,15 +18,20 @@ const FEATURES = {
 const LONE_CR = /\r(?!\n)/
 const SPLICED_RAW_END = /\)(?:[^\s()\\]{0,16}\\[ \t]*\r?\n){1,64}[^\s()\\]{0,16}"/
 
+/** Beyond this size of all readings together, the comments stay. */
+export const READINGS_MAX_BYTES = SOURCE_MAX_BYTES / 2
+
 /**
  * Like `readingsOf`, with each comment replaced by a space, as in translation phase 3. Where language standards differ
  * there is a reading for each, and text that may not be a comment stays.
  */
 export function readingsWithoutComments(bytes: Uint8Array): readonly string[] {
-  const written = asBuffer(bytes).toString('latin1')
   const readings = readingsOf(bytes)
+  const all = readings.flatMap((text) => dialectsOf(text).map((dialect) => ({ text, dialect })))
+  if (all.length * bytes.length > READINGS_MAX_BYTES) return readings
+  const written = asBuffer(bytes).toString('latin1')
   if (LONE_CR.test(written) || (FEATURES.rawStrings.test(written) && SPLICED_RAW_END.test(written))) return readings
-  return [...new Set(readings.flatMap((text) => dialectsOf(text).map((dialect) => withoutComments(text, dialect))))]
+  return [...new Set(all.map(({ text, dialect }) => withoutComments(text, dialect)))]
 }
 
 /** All combinations of the features that matter to `text`. */

@@ -23,7 +23,7 @@ const isFinding = fields({ digest: text, named: list(count, MANIFEST_MAX_BYTES) 
 export function fileMacroCheck({ layout, suspects, family, preprocess }: FileMacroCheckInit) {
   const { directories } = layout
   // Change the number with the rules of `namedDirectories` and `hiddenFromText`.
-  const digest = `named 2 ${layout.digest}`
+  const digest = `named 3 ${layout.digest}`
   const finding = (recent: RecentManifests | undefined) => {
     const bytes = recent?.find(digest)
     return bytes && decodeAs(isFinding, bytes)

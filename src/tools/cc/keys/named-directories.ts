@@ -20,12 +20,14 @@ export function namedDirectories(
   const code = onlyThrowsMessages(whole)
     ? pieces.map((piece, at) => withoutMessages(piece, parts[at - 1] ?? '')).join('\n')
     : whole
-  const namesFunction = (part: string, at: number) =>
-    at % 2 === 0 && FUNCTION_NAME.test(part) && !isStandardHeader(parts[at - 1] ?? '')
+  const namesFunction = () => {
+    const own = pieces.filter((_, at) => at % 2 === 0 && !isStandardHeader(parts[at - 1] ?? '')).join('\n')
+    return FUNCTION_NAME.test(own) || namesConversion(own)
+  }
   const isUnclear =
     parts.length === 1 ||
     LOCATION.test(code) ||
-    (hasPathsInTypes && parts.some(namesFunction)) ||
+    (hasPathsInTypes && namesFunction()) ||
     code.match(PRAGMA)?.some((pragma) => !PLAIN_PRAGMAS.some((pattern) => pattern.test(pragma.trim())))
   // Compilers may escape bytes outside ASCII, so only the part before them is sure to appear.
   return isUnclear ? directories : directories.filter((directory) => code.includes(directory.replace(/[^ -~].*/s, '')))
@@ -47,6 +49,30 @@ function onlyThrowsMessages(code: string): boolean {
 
 const THROWING_DEFINITION =
   /\bnoinline\)\)\s+inline\s+void pybind11_fail\(const [\w:]+ [*&]reason\) \{(?:(?!reason)[^{}]){0,2000}throw std::runtime_error\(reason\);\s*\}/g
+
+/** Whether a conversion function uses its own name, which for clang holds the type. */
+function namesConversion(code: string): boolean {
+  if (!OWN_NAME.test(code)) return false
+  // The depth of braces within such a function's declaration. A raw string may hide any number of them.
+  let depth: number | undefined
+  for (const [token] of code.matchAll(CONVERSION_TOKEN)) {
+    if (token.startsWith('operator')) depth ??= 0
+    else if (depth === undefined) continue
+    else if (OWN_NAME.test(token) || token === 'R"') return true
+    else if (token === '{') depth += 1
+    else if (token === '}') depth = depth > 1 ? depth - 1 : undefined
+    else if (token === ';' && depth === 0) depth = undefined
+  }
+  return false
+}
+
+const OWN_NAME = /\b(?:__func__|__FUNCTION__|__builtin_FUNCTION)\b/
+const CONVERSION_TOKEN = new RegExp(
+  [/\boperator\s+(?!(?:bool|new|delete|co_await)\b)[\w:]/, OWN_NAME, /R"|"(?:[^"\\\n]|\\.)*"|'\\?[{};"]'|[{};]/]
+    .map(({ source }) => source)
+    .join('|'),
+  'g',
+)
 
 const LINE_MARKER = /^# \d+ "((?:[^"\\\n]|\\.)*)"(?: \d)*$/m
 /** As a default argument, these give the file of the caller, which may be in any directory. */

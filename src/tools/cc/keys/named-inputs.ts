@@ -4,6 +4,8 @@ import { amongDrives, isOnDrive } from '../../../base/paths/windows-path.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
 import type { FileEntry, FileState } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
+import type { DirectiveScan } from '../includes/directive-scan.ts'
+import { DIRECTIVES } from '../includes/scan-directives.ts'
 
 /** Collects the files of one key by the names that a compiler has for them. */
 export interface NamedInputs {
@@ -11,6 +13,8 @@ export interface NamedInputs {
   add(name: string): FileState
   /** Undefined if the file has changed since it was added. */
   bytes(name: string): Uint8Array | undefined
+  /** What the scanner finds in a file. */
+  scan(name: string): DirectiveScan | undefined
   /** In the order in which they were added. Symlinks are not resolved. */
   files(): readonly TreeFile[]
   paths(): InputPaths
@@ -38,6 +42,7 @@ export function namedInputs(table: PathTable, cwd: string): NamedInputs {
       return entry.state
     },
     bytes: (name) => table.bytes(entryOf(name)),
+    scan: (name) => table.fact(entryOf(name), DIRECTIVES),
     files: () => [...files.values()],
     paths: () => ({ files: [...files.keys()], probed: [...probed] }),
   }

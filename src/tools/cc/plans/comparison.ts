@@ -16,6 +16,8 @@ export function comparisonOf(
   { target }: Pick<Toolchain, 'target'>,
   /** Those of an action that has a key, and so does not depend on the time. */
   outputs: readonly string[],
+  /** Makes a run on this machine fail if it expands a time macro. */
+  timeCheck?: TimeCheck,
 ): Comparison | undefined {
   if (!isReproducible(invocation)) return undefined
   const links = invocation.mode === 'link'
@@ -24,9 +26,11 @@ export function comparisonOf(
   return {
     outputs: outputs.filter((name) => !invocation.extraOutputs.includes(name) || EXACT_EXTRA.test(name)),
     links,
-    redirectedTo: redirects ? (prefix, inputList) => redirected(invocation, prefix, inputList) : undefined,
+    redirectedTo: redirects ? (prefix, inputList) => redirected(invocation, prefix, inputList, timeCheck) : undefined,
   }
 }
+
+type TimeCheck = Required<Pick<Redirected, 'args' | 'variables'>>
 
 /** Other extra outputs, such as time traces and listings, contain times or temporary names. */
 const EXACT_EXTRA = /\.(?:dwo|gcno|su)$/
@@ -69,7 +73,12 @@ export function mayBeRedirected({ family, args, options, extraOutputs }: Compile
 const NAMES_OUTPUT = /profile|(?<!sanitize-)coverage|^-fbranch-probabilities|^-gsplit-dwarf|^-fembed-|^-Wa,.*-a/
 
 /** The compile without its link, writing to paths that begin with `prefix`. Requires `mayBeRedirected`. */
-export function redirected(invocation: CompileInvocation, prefix: string, inputList?: string): Redirected {
+export function redirected(
+  invocation: CompileInvocation,
+  prefix: string,
+  inputList?: string,
+  timeCheck?: TimeCheck,
+): Redirected {
   const { mode, options, language, source, dependency } = invocation
   const [object, rule] = [`${prefix}.${mode === 'assembly' ? 's' : 'o'}`, `${prefix}.d`]
   const read = mode === 'link' ? options.filter(({ stage }) => stage !== 'link') : options
@@ -78,8 +87,9 @@ export function redirected(invocation: CompileInvocation, prefix: string, inputL
     ...(inputList === undefined ? [] : ['-MD', '-MF', inputList]),
     mode === 'assembly' ? '-S' : '-c',
     ...read.flatMap(({ args }) => args),
+    ...(timeCheck?.args ?? []),
     ...(dependency?.args.with(ruleAt, rule) ?? []),
     ...['-x', language, source, '-o', object],
   ]
-  return { args, paths: dependency === undefined ? [object] : [object, rule] }
+  return { args, paths: dependency === undefined ? [object] : [object, rule], variables: timeCheck?.variables ?? [] }
 }

@@ -25,8 +25,13 @@ import type { CompatibleLedger } from './compatible-ledger.ts'
 import { checkSyntax, type ExpandedSource, expandSource } from './compatible-source.ts'
 import { mayGroup } from './grouped-preprocessor.ts'
 import { canRunCompiler } from './local-preprocessor.ts'
+import type { ResultCheck } from './result-check.ts'
 
-type CompilePlan = Planned & { readonly invocation: CompileInvocation; readonly remote: RemotePlan }
+type CompilePlan = Planned & {
+  readonly invocation: CompileInvocation
+  readonly remote: RemotePlan
+  readonly caching: ResultCheck
+}
 
 /** Extends the plan of a compile to the compatible compilers that have qualified, if the call allows them. */
 export async function withCompatible(
@@ -165,8 +170,14 @@ function compatibleRemote(
       if (compatible === undefined) return exact.prepare?.(peer)
       if (source === undefined) {
         const begun = clock.now()
-        plan.caching?.watchInputs()
-        source = await expandSource(components, call, { invocation, toolchain, triple: defaults.triple }, plan.action)
+        plan.caching.watchInputs()
+        source = await expandSource(
+          components,
+          call,
+          { invocation, toolchain, triple: defaults.triple },
+          plan.action,
+          plan.caching,
+        )
         call.times.preprocessMs = clock.now() - begun
       }
       return typeof source === 'string' ? source : undefined

@@ -6,11 +6,13 @@ import type { Call } from '../../../execution/calls/call.ts'
 import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
 import { type Shipment, textShipment } from '../../../execution/remote/shipment.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
+import { reportsTimeMacro, TIME_WARNING } from '../calls/time-macros.ts'
 import { preprocessArgs, syntaxCheckArgs, textPath } from '../compatible/commands.ts'
 import { compatibleText } from '../compatible/compatible-text.ts'
 import type { CcComponents } from '../components.ts'
 import { runCompiler, runPreprocessor } from './local-preprocessor.ts'
 import type { PreprocessorInit, PreprocessorRun } from './preprocessor-run.ts'
+import type { ResultCheck } from './result-check.ts'
 
 /** A source as the client's compiler has expanded it. */
 export interface ExpandedSource extends Pick<ChildResult, 'cpuMs' | 'isElapsed'>, Pick<PreprocessorRun, 'isGrouped'> {
@@ -29,20 +31,25 @@ export async function expandSource(
   call: Call,
   { invocation, toolchain, triple }: Pick<PreprocessorInit, 'invocation' | 'toolchain'> & { readonly triple: string },
   { command, inputs }: Action,
+  check: ResultCheck,
 ): Promise<ExpandedSource | LocalReason> {
   const { clock, privacy } = components
   const others = command.outputs.slice(1)
   const tree = inputs?.kind === 'tree' ? inputs.tree : undefined
+  const { mayCheckTime } = check.report
   const run = await runPreprocessor(components, call, {
     invocation,
     toolchain,
     mode: [],
-    argsFor: preprocessArgs,
+    argsFor: (given) => [...(mayCheckTime ? [TIME_WARNING] : []), ...preprocessArgs(given)],
     others,
   })
   const { child, others: written, isGrouped } = run ?? {}
   if (child?.overflowed) return 'input-too-large'
   if (child?.exitCode !== 0) return 'preprocess-failed'
+  if (mayCheckTime && reportsTimeMacro(child.stderr)) return 'tells-time'
+  if (mayCheckTime) check.report.noteNoTime()
+  check.noteText(preprocessedFiles(child.stdout))
   const reason = privacy.ofFilesRead(call, [invocation.source, ...preprocessedFiles(child.stdout)], tree)
   if (reason !== undefined) return reason
   const text = compatibleText(child.stdout, triple)

@@ -5,6 +5,7 @@ import type { Policy, RemotePlan } from '../../../contract/action.ts'
 import type { Planned, SharedByOptions, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import { printed } from '../../../execution/remote/remote-result.ts'
+import type { RemoteRequest } from '../../../execution/remote/shipment.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import type { Announcement } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
@@ -12,6 +13,7 @@ import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { relevantEnvironment } from '../calls/environment.ts'
 import { expectedOutputs, lacksOptionalOutput } from '../calls/expected-outputs.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
+import { TIME_ERROR, timeCheckVariables } from '../calls/time-macros.ts'
 import { treeCauses } from '../calls/tree-needs.ts'
 import { unlistedAmong, vouchedFor } from '../calls/unlisted-options.ts'
 import type { CcComponents } from '../components.ts'
@@ -64,6 +66,9 @@ export async function planCompile(
   }
   if (compile.includesSpecialFile)
     return { ...untouched(call, { reason: 'extra-input', light: false }), subject: source }
+  const { reason: noTree, cause } = compile.noTree ?? {}
+  if (noTree === 'too-large' || noTree === 'too-many-files')
+    return { ...untouched(call, { reason: 'input-too-large', cause, light: false }), subject: source }
   const scanned = compile.action(tree)
   // A guess could not be matched with its call any sooner than by preprocessing both.
   const { launcher } = call
@@ -81,6 +86,9 @@ export async function planCompile(
     hedges: options.peer === undefined,
     cache: identity && { lookup: 'exclusive', isUnshared, store: 'now', remoteOnly: mode === 'link' },
   }
+  const timeCheck = compile.check.report.mayCheckTime
+    ? { args: [TIME_ERROR], variables: timeCheckVariables(toolchain) }
+    : undefined
   const plan: Planned = {
     kind: 'action',
     subject: source,
@@ -97,7 +105,7 @@ export async function planCompile(
     caching: compile.check,
     noTree: compile.noTree,
     uncached: compile.uncached,
-    comparison: identity && comparisonOf(invocation, toolchain, action.command.outputs),
+    comparison: identity && comparisonOf(invocation, toolchain, action.command.outputs, timeCheck),
     deliver: (...delivery) => (mode === 'link' ? linkObject : writeOutputs)(components, invocation, ...delivery),
   }
   const refused = refusedByWorkers(call, treeArguments(invocation).outputs, tree?.guardedFile)
@@ -117,6 +125,7 @@ export async function planCompile(
     }
   return withCompatible(components, call, toolchain, {
     ...plan,
+    caching: compile.check,
     invocation,
     shared() {
       const searched = tree && scanned.identity && searchedByPlainTree(tree)
@@ -176,6 +185,7 @@ function remotePlan(
   const { clock, treePacker } = components
   const { invocation, toolchain, format } = job
   const { peer: only } = call.options
+  const { report } = compile.check
   const takesTree = (peer?: PeerId) =>
     tree?.distributable === true &&
     invocation.environment === undefined &&
@@ -191,11 +201,9 @@ function remotePlan(
     async prepare(peer) {
       if (ltoCompilerFor(invocation) !== undefined) prepareLtoCompiler(components, toolchain)
       if (tree?.distributable === false) return 'tells-time'
-      if (takesTree(peer)) {
-        compile.check.listInputsIfDue()
-        return undefined
-      }
-      if (compile.assemblesFiles) return invocation.needsTree ?? 'assembler-input'
+      if (takesTree(peer)) return undefined
+      if (compile.noTree?.reason === 'pasted-time') return 'tells-time'
+      if (compile.textObjection !== undefined) return invocation.needsTree ?? compile.textObjection
       if (text === undefined) {
         const begun = clock.now()
         compile.check.watchInputs()
@@ -203,7 +211,7 @@ function remotePlan(
         call.times.preprocessMs = clock.now() - begun
       }
       if (typeof text === 'string') return text
-      compile.check.listInputsIfDue()
+      compile.check.noteText(text.files)
       // Between machines that share input trees, users expect equal objects, and that they are cached.
       const isOptional = call.options.fallback && only === undefined && knownOutputs !== undefined
       const expectsExact = isOptional && peer !== undefined && treePacker.mayGoTo(peer, toolchain)
@@ -216,11 +224,12 @@ function remotePlan(
 
     actionFor(action, peer) {
       const asText = typeof text === 'object' ? text : undefined
+      const checked = (command: RemoteRequest) => (report.mayCheckTime ? { ...command, checksTime: true } : command)
       return takesTree(peer)
-        ? action
+        ? { ...action, command: checked(action.command) }
         : asText && {
             ...action,
-            command: asText.request,
+            command: checked(asText.request),
             inputs: asText.shipment,
             outputs: expectedOutputs(invocation, asText.request.outputs),
           }
@@ -230,7 +239,8 @@ function remotePlan(
     async accept(answer, { inputs, outputs: expected }) {
       const { outputs, stdout, stderr } = answer
       const [object] = expected.flatMap(({ path }) => outputs.get(path) ?? [])
-      if (answer.exitCode !== 0 || object === undefined) return 'remote-failed'
+      if (answer.exitCode !== 0) return (await compile.check.faultBehind(stderr)) ?? 'remote-failed'
+      if (object === undefined) return 'remote-failed'
       const isTree = inputs?.kind === 'tree'
       const { stderrIsTerminal } = call.hello
       if (
@@ -241,8 +251,10 @@ function remotePlan(
       }
       if (printed(answer) && isTree && importsModules(inputs.tree)) return 'remote-printed'
       if (lacksOptionalOutput(expected, outputs)) return 'extra-output'
-      if (isTree && (await compile.check.unlistedInput(answer))) return 'extra-input'
-      if (isTree) return { result: { outputs, stdout, stderr }, readFrom: 'copies' }
+      if (report.mayCheckTime) report.noteNoTime()
+      const copied = { result: { outputs, stdout, stderr }, readFrom: 'copies' } as const
+      if (isTree) return (await compile.check.scannerFault({ ...copied, exitCode: 0 })) ? 'extra-input' : copied
+      if ((await report.missesTime()) !== false) return 'tells-time' // The worker has its own clock and files.
       const { outputsWith, unwritten = [] } = typeof text === 'object' ? text : {}
       const complete = outputsWith?.(object)
       const delivered = complete ?? new Map([...outputs, ...unwritten])

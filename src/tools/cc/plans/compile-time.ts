@@ -2,6 +2,7 @@ import type { Clock } from '../../../base/clock.ts'
 import type { ClockUse } from '../../../cache/cacheable.ts'
 import type { LauncherHello } from '../../../execution/calls/launcher-connection.ts'
 import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
+import { writesTimestamps } from '../calls/time-macros.ts'
 import { FAMILIES } from '../families/families.ts'
 
 export interface CompileTimeComponents {
@@ -77,7 +78,7 @@ function honoursEpoch(toolchain: Pick<Toolchain, 'family' | 'version'>): boolean
  * timestamps, and clang rejects a value that is not a number.
  */
 function isStamped({ target }: Pick<Toolchain, 'target'>, epoch: string): boolean {
-  return !/^\d{1,10}$/.test(epoch) || /mingw|cygwin|windows|msys|uefi/.test(target)
+  return !/^\d{1,10}$/.test(epoch) || writesTimestamps(target)
 }
 
 /**

@@ -1,12 +1,11 @@
 import { withDeadline } from '../../../base/async/deadline.ts'
-import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
-import { readingOptions } from '../calls/reading-options.ts'
 import type { CcComponents } from '../components.ts'
 
 /** Preprocessing takes seconds at most. This ends a run that waits for a pipe. */
@@ -18,21 +17,29 @@ export interface QueriedCompile {
   readonly toolchain: Toolchain
 }
 
+/** The arguments that have a call's source read with these options. */
+export function preprocessorArgs(
+  { language, source }: CompileInvocation,
+  options: readonly string[],
+): readonly string[] {
+  return [...options, '-x', language, source]
+}
+
 /**
- * Runs a call's preprocessor with `mode`, to learn what the compile reads. It is the node's own child, so it can outlive
+ * Runs a call's compiler with `args`, to learn what the compile reads. It is the node's own child, so it can outlive
  * the launcher, and cannot consume the user's stdin. Undefined if it did not run to its end. Never rejects.
  */
 export async function queryPreprocessor(
   { clock, lightSlots, runInNode, toolchains }: CcComponents,
-  { call: { hello, launcher }, invocation, toolchain }: QueriedCompile,
-  mode: readonly string[],
+  { call: { hello, launcher }, toolchain }: QueriedCompile,
+  args: readonly string[],
   signal: AbortSignal,
 ): Promise<ChildResult | undefined> {
   noting()?.addObstacle('each plan has to run the preprocessor')
   if (launcher?.isRecording) return undefined
   const { compiler, calledAs = compiler, cwd, env } = hello
-  const argv = [calledAs, ...readingOptions(invocation), ...mode, '-x', invocation.language, invocation.source]
-  const init = { cwd, env, maxBytes: INPUT_MAX_BYTES }
+  const argv = [calledAs, ...args]
+  const init = { cwd, env, maxBytes: SOURCE_MAX_BYTES }
   const run = async (until: AbortSignal) => {
     // The build may have gone on, and put another program in the compiler's place.
     const isResolved = isNameOf(compiler, toolchain.driver)

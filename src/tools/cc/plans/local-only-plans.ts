@@ -226,7 +226,8 @@ function remoteList(
       if (siblings !== undefined) siblings.netFailures += objection === undefined ? -1 : 1
       if (objection !== undefined) return objection
       const result = withStdoutAsOutput(tree.request.outputs, { outputs, stdout, stderr })
-      return (await compile.check.unlistedInput(result)) ? 'extra-input' : { result, readFrom: 'copies' }
+      const copied = { result, readFrom: 'copies' } as const
+      return (await compile.check.scannerFault({ ...copied, exitCode: 0 })) ? 'extra-input' : copied
     },
   }
 }

@@ -1,6 +1,6 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { isDevice } from '../../../base/paths/file-name.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
@@ -28,7 +28,7 @@ export async function runPreprocessor(
   const { cwd } = call.hello
   const writing = pendingOutputs.begin(cwd, others)
   const freshOutputs = watchOutputs(table, cwd, others, call.began.wallTime)
-  const child = await runCompiler(components, call, argsFor(invocation), INPUT_MAX_BYTES).finally(writing.end)
+  const child = await runCompiler(components, call, argsFor(invocation), SOURCE_MAX_BYTES).finally(writing.end)
   return child && { child, others: writing.unlessShared(freshOutputs), unwritten: new Map() }
 }
 
@@ -58,7 +58,7 @@ async function runElsewhere(
   { invocation, argsFor }: PreprocessorInit,
 ): Promise<PreprocessorRun | undefined> {
   const { dependency } = invocation
-  const run = (given: CompileInvocation) => runCompiler(components, call, argsFor(given), INPUT_MAX_BYTES)
+  const run = (given: CompileInvocation) => runCompiler(components, call, argsFor(given), SOURCE_MAX_BYTES)
   if (dependency === undefined) {
     const child = await run(invocation)
     return child && { child, others: new Map(), unwritten: new Map() }

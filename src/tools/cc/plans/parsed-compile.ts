@@ -43,8 +43,8 @@ export class ParsedCompile {
   noTree: NoTree | undefined
   /** Why the last action has no identity. */
   uncached: Uncached | undefined
-  /** Whether its preprocessed text has the assembler read files. */
-  assemblesFiles = false
+  /** Why it must not be sent as preprocessed source, as far as the preprocessor's run for its key has shown. */
+  textObjection: LocalReason | undefined
   tree: PackedTree | undefined
   /** The last action's key, and the paths that it was made from. */
   keyed: Keyed | undefined
@@ -131,13 +131,14 @@ export class ParsedCompile {
     const { call, invocation } = this.#init
     const found = await preprocessedKey(this.#components, call, this.job, signal)
     if ('reason' in found) {
-      this.assemblesFiles = found.reason === 'assembler-input'
+      if (found.reason === 'assembler-input') this.textObjection = found.reason
+      if (found.reason === 'unicode-space') this.textObjection = 'text-unfit'
       this.uncached = found.reason === 'inputs-unknown' ? this.uncached : found
       // The job log names these files, so a private one must make the job private.
       return { ...action, origins: [found.cause, this.noTree?.cause].flatMap((name) => name || []) }
     }
     const { description, inputs, assemblesFiles = false } = found
-    this.assemblesFiles = assemblesFiles
+    if (assemblesFiles) this.textObjection = 'assembler-input'
     const identity = identityOf(description)
     this.uncached = undefined
     this.keyed = { key: identity.key, inputs: () => inputs }

@@ -1,7 +1,7 @@
 import { preprocessedFiles } from '../../../action/line-markers.ts'
 import type { LocalReason } from '../../../action/local-reason.ts'
 import type { Content } from '../../../base/data/content.ts'
-import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import { type Packed, textShipment } from '../../../execution/remote/shipment.ts'
@@ -19,6 +19,8 @@ import type { TreeJob } from './tree-packer.ts'
 
 /** A compile in preprocessed mode. */
 export interface Preprocessed extends Packed, Pick<PreprocessorRun, 'unwritten'> {
+  /** The files that its line markers name. */
+  readonly files: readonly string[]
   /** All outputs of the call: a peer's object, and the dependency file that preprocessing wrote. Undefined if they may not be stored. */
   readonly outputsWith?: ((object: Content) => ReadonlyMap<string, Content>) | undefined
 }
@@ -45,7 +47,7 @@ export async function preprocess(
   const [main, ...others] = isExact(invocation) ? outputs : []
   const run = await preprocessed(components, call, job, others)
   if (typeof run === 'string') return run
-  const { text, others: written, unwritten } = run
+  const { text, others: written, unwritten, marked } = run
   if (text.kind === 'local') return text.reason
 
   const remote = remoteArguments(invocation)
@@ -59,6 +61,7 @@ export async function preprocess(
       ...(sdk && { sdk }),
     },
     shipment: await textShipment(remote.inputPath, text.bytes),
+    files: marked,
     unwritten,
     outputsWith: main !== undefined && written ? (object) => new Map([[main, object], ...written]) : undefined,
   }
@@ -81,12 +84,14 @@ async function preprocessed(
   call: Call,
   { invocation, toolchain }: TreeJob,
   others: readonly string[],
-): Promise<(Omit<PreprocessorRun, 'child'> & { readonly text: ShippableText }) | LocalReason> {
+): Promise<
+  (Omit<PreprocessorRun, 'child'> & { readonly text: ShippableText; readonly marked: readonly string[] }) | LocalReason
+> {
   const { files, privacy } = components
   const { version, family } = toolchain
   const { cwd } = call.hello
   if (!canRunCompiler(call)) return 'preprocess-failed'
-  const read = (name: string) => files.read(inFolder(cwd, name), INPUT_MAX_BYTES)
+  const read = (name: string) => files.read(inFolder(cwd, name), SOURCE_MAX_BYTES)
   // Without an input tree, this is the first time that the included files are known.
   const checked = (bytes: Uint8Array): ShippableText => {
     const reason = privacy.ofFilesRead(call, [invocation.source, ...preprocessedFiles(bytes)])
@@ -97,12 +102,14 @@ async function preprocessed(
   if (preprocessCommand(invocation) === undefined) {
     const bytes = read(invocation.source)
     const written = others.length === 0 ? new Map() : undefined
-    return bytes === undefined ? 'preprocess-failed' : { text: checked(bytes), others: written, unwritten: new Map() }
+    return bytes === undefined
+      ? 'preprocess-failed'
+      : { text: checked(bytes), marked: [], others: written, unwritten: new Map() }
   }
   const argsFor = (given: typeof invocation) => preprocessCommand(given) ?? []
   const mode = FAMILIES[family].preprocessed.args
   const run = await runPreprocessor(components, call, { invocation, toolchain, mode, argsFor, others })
   if (run?.child.overflowed) return 'input-too-large'
   if (run?.child.exitCode !== 0 || run.child.stderr.length > 0) return 'preprocess-failed'
-  return { ...run, text: checked(run.child.stdout) }
+  return { ...run, text: checked(run.child.stdout), marked: preprocessedFiles(run.child.stdout) }
 }

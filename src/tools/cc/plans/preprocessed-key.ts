@@ -4,13 +4,13 @@ import { preprocessedFiles } from '../../../action/line-markers.ts'
 import { prerequisites } from '../../../action/make-rule.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { sha256 } from '../../../base/data/digest.ts'
-import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
+import { SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
 import type { Uncached } from '../../../cache/uncached.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
-import { optionIn } from '../calls/reading-options.ts'
+import { optionIn, readingOptions } from '../calls/reading-options.ts'
 import { hasPreprocessedSource, isAssembly, LANGUAGES } from '../calls/source-language.ts'
 import { vouchedFacts } from '../calls/unlisted-options.ts'
 import type { CcComponents } from '../components.ts'
@@ -23,8 +23,8 @@ import { fileAt, hiddenFromText, unnamedPrecompiled } from '../preprocessed/hidd
 import { sdkFolder } from '../preprocessed/sdk.ts'
 import { environmentFacts } from '../toolchain/environment-effects.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
-import { type QueriedCompile, queryPreprocessor } from './input-queries.ts'
-import { asClangLists } from './reported-inputs.ts'
+import { preprocessorArgs, type QueriedCompile, queryPreprocessor } from './input-queries.ts'
+import { asClangLists, NO_FILE } from './reported-inputs.ts'
 import type { TreeJob } from './tree-packer.ts'
 
 /** A compile as its preprocessor describes it. */
@@ -71,6 +71,13 @@ export async function preprocessedKey(
     [...marked, ...optionalInputs(invocation)].find((name) => inputs.add(name) === 'blocked') ??
     unnamedPrecompiled(invocation).find((name) => inputs.add(name) !== 'absent')
   if (unreadable !== undefined) return { reason: 'unreadable-input', cause: unreadable }
+  const large = inputs.files().find(({ bytes }) => bytes > SOURCE_MAX_BYTES)
+  if (large !== undefined) return { reason: 'input-too-large', cause: large.path }
+  if (FAMILIES[invocation.family].includes.skipsUnicodeSpaces) {
+    const included = new Set(marked)
+    const spaced = [source, ...listed].find((name) => included.has(name) && inputs.scan(name)?.hasUnicodeSpace)
+    if (spaced !== undefined) return { reason: 'unicode-space', cause: spaced }
+  }
   const preprocessorFiles = inputs.files().length
   const assembled = isAssembly(language) ? assemblerInputsInAssembly(text) : assemblerInputsInC(text)
   const unclear =
@@ -113,8 +120,13 @@ async function preprocess(
   const { namesUsedHeader } = FAMILIES[compile.invocation.family].precompiled
   // `-dD` keeps the definitions of macros, which debug information and warnings may depend on.
   const mode = ['-E', '-dD', '-v', ...namesUsedHeader, '-MD', '-MF', list, '-MT', 'inputs']
-  const child = await queryPreprocessor(components, compile, mode, signal)
-  const rule = child?.exitCode === 0 ? files.read(list, INPUT_MAX_BYTES) : undefined
+  const child = await queryPreprocessor(
+    components,
+    compile,
+    preprocessorArgs(compile.invocation, [...readingOptions(compile.invocation), ...mode]),
+    signal,
+  )
+  const rule = child?.exitCode === 0 ? files.read(list, SOURCE_MAX_BYTES) : undefined
   unlink(list, () => undefined) // A run that failed may not have written it.
   if (child?.overflowed) return { reason: 'input-too-large' }
   if (child === undefined || rule === undefined) return { reason: 'preprocess-failed' }
@@ -126,8 +138,6 @@ async function preprocess(
 const RESPONSE_FILE = /response-[\da-f]+\.txt(?="?\s+Arguments passed via response file:)/g
 /** Without options for modules, a compiler can only look for an interface in vain. Even that depends on unknown files. */
 const USES_MODULES = /^\s*(?:export\s+module\b|(?:export\s+)?import\s*(?:[<":]|\s[\w.]+\s*;))/m
-/** `<built-in>`, and gcc's marker for the working directory. */
-const NO_FILE = /^<.*>$|\/$/
 
 /** Files that later stages read if they exist. */
 function optionalInputs({ extraInputs, specs, options }: CompileInvocation): readonly string[] {

@@ -5,34 +5,20 @@ import type { SyncFiles } from '../../../base/files/sync-files.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import { type InputPath, pathsIn } from '../../../cache/inputs/input-paths.ts'
-import { listsAllInputs } from '../calls/dependency-options.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
-import { hasPreprocessedSource } from '../calls/source-language.ts'
-import type { CcComponents } from '../components.ts'
-import { type QueriedCompile, queryPreprocessor } from './input-queries.ts'
 
 /** The files that a call's own result says the compiler has read: in its dependency file, or its list of dependencies. */
 export function reportedIn(
-  { mode, args, output, dependency }: CompileInvocation,
+  invocation: CompileInvocation,
   { outputs }: Pick<CompileResult, 'outputs'>,
 ): readonly string[] {
-  const isList = mode === 'dependencies' && (args.includes('-M') || args.includes('-MM'))
-  const name = isList ? output : dependency?.path
+  const name = isList(invocation) ? invocation.output : invocation.dependency?.path
   return filesOfRule(name === undefined ? undefined : bytesOf(outputs.get(name)))
 }
 
-/** Whether only another run of the preprocessor can list all files of a compile. */
-export function needsListing(invocation: CompileInvocation): boolean {
-  const { language, modules, dependency } = invocation
-  if (hasPreprocessedSource(invocation) || language === 'assembler' || modules !== undefined) return false
-  return !listsAllInputs(dependency)
-}
-
-/** Asks the compiler for the files that a compile reads. Empty if it does not say. Never rejects. */
-export async function listInputs(components: CcComponents, compile: QueriedCompile): Promise<readonly string[]> {
-  const { stopping } = components.scannerChecks
-  const child = await queryPreprocessor(components, compile, ['-M', '-MT', 'inputs'], stopping)
-  return filesOfRule(child?.exitCode === 0 ? child.stdout : undefined)
+/** Whether a call only lists its dependencies. */
+export function isList({ mode, args }: CompileInvocation): boolean {
+  return mode === 'dependencies' && (args.includes('-M') || args.includes('-MM'))
 }
 
 export function filesOfRule(bytes: Uint8Array | undefined): readonly string[] {
@@ -82,3 +68,12 @@ export function firstUnknown(
     return typeof stat !== 'object' || !byInode.get(stat.ino)?.some((file) => file.stat?.dev === stat.dev)
   })
 }
+
+/** Whether one of these failed lookups was for a header's name, or for a directory at its beginning. */
+export function wasSearched(name: string, probed: readonly InputPath[]): boolean {
+  const beginnings = name.split('/').map((_, at, parts) => `/${parts.slice(0, at + 1).join('/')}`)
+  return probed.some(({ path }) => beginnings.some((beginning) => path.endsWith(beginning)))
+}
+
+/** Matches what line markers name besides files: `<built-in>`, and gcc's working directory. */
+export const NO_FILE = /^<.*>$|\/$/

@@ -1,5 +1,6 @@
+import type { LocalReason } from '../../../action/local-reason.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
-import { isPrecompiledName } from '../../../base/paths/file-name.ts'
+import { inFolder, isPrecompiledName } from '../../../base/paths/file-name.ts'
 import { type Moment, whyNothingToStore, whyNotStored } from '../../../cache/cacheable.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { ActionKey } from '../../../cache/digest.ts'
@@ -9,26 +10,23 @@ import { NOT_SHARED } from '../../../cache/sharing.ts'
 import { UNPROVEN, type Uncached, uncachedFor } from '../../../cache/uncached.ts'
 import type { Produced } from '../../../contract/action.ts'
 import { hasOtherView } from '../../../execution/calls/call.ts'
+import type { ChildRequest, ChildResult, LauncherConnection } from '../../../execution/calls/launcher-connection.ts'
 import { splitConfigFiles } from '../calls/config-file-options.ts'
+import { listsAllInputs } from '../calls/dependency-options.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import { hasRandomName } from '../calls/random-names.ts'
+import { readingOptions } from '../calls/reading-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
+import { reportsTimeMacro } from '../calls/time-macros.ts'
 import type { CcComponents } from '../components.ts'
 import { importsModules } from '../includes/module-inputs.ts'
 import { actionKey } from '../keys/action-key.ts'
 import { hiddenFromText } from '../preprocessed/hidden-from-text.ts'
+import { CompilerReport } from './compiler-report.ts'
 import { concreteArgs, runsOtherPrograms } from './concrete-call.ts'
-import { type QueriedCompile, queryPreprocessor } from './input-queries.ts'
+import { preprocessorArgs, type QueriedCompile, queryPreprocessor } from './input-queries.ts'
 import type { PreprocessedKey } from './preprocessed-key.ts'
-import {
-  filesOfRule,
-  firstUnknown,
-  hasUnspellableName,
-  listInputs,
-  needsListing,
-  reportedIn,
-} from './reported-inputs.ts'
-import { optionSetOf } from './scanner-checks.ts'
+import { filesOfRule, firstUnknown, hasUnspellableName, NO_FILE, reportedIn, wasSearched } from './reported-inputs.ts'
 import type { PackedTree } from './tree-packer.ts'
 
 export interface CheckedCall extends QueriedCompile {
@@ -51,39 +49,41 @@ interface CheckedInputs {
   describeAgain(after: number | undefined): Promise<PreprocessedKey | undefined>
 }
 
+type ReportedRun = Pick<Produced, 'result' | 'exitCode' | 'readFrom' | 'inputList'>
+
 /** Checks that a compile has read what its key describes: that nothing changed while it ran, and that the scanner missed nothing. */
 export class ResultCheck {
   readonly #components: CcComponents
   readonly #init: CheckedCall
   readonly #compile: CheckedInputs
   readonly #check: InputCheck
-  /** The files that the compiler lists in a run of its own. Only some compiles ask for them. */
-  #listed: Promise<readonly string[]> | undefined
+  readonly report: CompilerReport
+  #isTextKnown = false
 
   constructor(components: CcComponents, init: CheckedCall, compile: CheckedInputs) {
     this.#components = components
     this.#init = init
     this.#compile = compile
     this.#check = new InputCheck(components, init.call.began)
+    this.report = new CompilerReport(components, init, () => compile.tree)
   }
 
   watchInputs(): void {
     if (this.#compile.keyed !== undefined) this.#check.watch(this.#withCommand(this.#compile.keyed.inputs()))
     // The compiles that use a precompiled header wait until it is stored.
-    if (this.#init.invocation.mode === 'precompile') this.listInputsIfDue()
+    if (this.#init.invocation.mode !== 'precompile') return
+    if (!listsAllInputs(this.#init.invocation.dependency)) void this.report.files()
+    void this.report.missesTime()
   }
 
-  /**
-   * Has the compiler list its inputs, if this compile is to check the scanner. That happens after a local compile, so as not
-   * to compete with it. Call this earlier if something waits for the check.
-   */
-  listInputsIfDue(): void {
-    const { call, invocation } = this.#init
-    if (this.#listed !== undefined || this.#compile.tree === undefined) return
-    const isCompile = this.#init.extent === 'compile' || invocation.mode === 'precompile'
-    const mayAsk = isCompile && needsListing(invocation) && !hasOtherView(this.#components, call)
-    const isDue = mayAsk && this.#components.scannerChecks.isDue(this.#optionSet())
-    this.#listed = isDue ? listInputs(this.#components, this.#init) : Promise.resolve([])
+  async runLocally(request: ChildRequest, launcher: LauncherConnection): Promise<ChildResult | undefined> {
+    if (this.#compile.keyed?.tree === undefined) return launcher.run(request)
+    const child = await this.report.run(request, launcher)
+    if (child?.exitCode === 0 && hasOtherView(this.#components, this.#init.call)) {
+      if (!listsAllInputs(this.#init.invocation.dependency)) await this.report.files()
+      await this.report.missesTime()
+    }
+    return child
   }
 
   /** The preprocessed text, if it was made from the files that the key describes and shows what the compiler sees. Never rejects. */
@@ -91,18 +91,14 @@ export class ResultCheck {
     if (hasOtherView(this.#components, this.#init.call)) return undefined
     this.watchInputs()
     const { stopping } = this.#components.scannerChecks
-    const child = await queryPreprocessor(this.#components, this.#init, ['-E', '-w'], stopping)
+    const args = preprocessorArgs(this.#init.invocation, [...readingOptions(this.#init.invocation), '-E', '-w'])
+    const child = await queryPreprocessor(this.#components, this.#init, args, stopping)
     if (child?.exitCode !== 0 || child.overflowed || (await this.#change(undefined)) !== undefined) return undefined
     const text = asBuffer(child.stdout).toString('latin1')
     const precompiled = (this.#compile.keyed?.inputs() ?? NO_PATHS).files
       .map(({ path }) => path)
       .filter(isPrecompiledName)
     return hiddenFromText(this.#init.invocation, { text, precompiled }) === undefined ? text : undefined
-  }
-
-  #optionSet(): string {
-    const { call, invocation, toolchain } = this.#init
-    return optionSetOf(toolchain.id, call.hello.cwd, invocation)
   }
 
   #withCommand(inputs: InputPaths): InputPaths {
@@ -116,7 +112,8 @@ export class ResultCheck {
    * Why the compiler may not have read what the key of the last `action` describes. Never rejects. It takes a scan before the compile,
    * to notice a header that disappears, and one right after it: a later one left a sixth of redis' results unprovable.
    */
-  async objection({ result, readFrom, readUntil, inputList }: Produced, ended: Moment): Promise<Uncached | undefined> {
+  async objection(produced: Produced, ended: Moment): Promise<Uncached | undefined> {
+    const { result, readFrom, readUntil, inputList } = produced
     if (this.#compile.keyed === undefined || readFrom === undefined) return UNPROVEN
     const { tree, inputs } = this.#compile.keyed
     const run = { exitCode: 0, stdoutBytes: result.stdout.length, began: this.#init.call.began, ended }
@@ -128,13 +125,17 @@ export class ResultCheck {
       const unwritten = tree.request.outputs.find((path) => isModuleInterface(path) && !result.outputs.has(path))
       if (unwritten !== undefined) return { reason: 'modules', cause: unwritten }
       if (spellsRandomName(tree)) return UNPROVEN
-      if (readFrom === 'copies') return undefined // `unlistedInput` has passed it before it was accepted.
+      if (readFrom === 'copies') return undefined // `scannerFault` has passed it before it was accepted.
     }
     if (inputList !== undefined && !this.#listsOnly(inputList, inputs().files)) return UNPROVEN
+    if (inputList !== undefined && this.report.mayCheckTime) this.report.noteNoTime() // See `redirected`.
     const change = await this.#change(readUntil)
     if (change?.cause !== undefined && this.#isUnreadHeader(change.cause, result))
-      this.#components.scannerChecks.noteGenerated(this.#compile.sourcePath, change.cause)
-    return change ?? (inputList === undefined ? this.unlistedInput(result) : undefined)
+      this.#components.scannerChecks.noteObjection(this.#compile.sourcePath, {
+        reason: 'generated-meanwhile',
+        cause: change.cause,
+      })
+    return change ?? this.scannerFault(produced)
   }
 
   /** Another file is no fault of the scanner here: a header may have come and gone while a guess ran. */
@@ -151,27 +152,79 @@ export class ResultCheck {
     return read.length > 0 && !has(read) && has(this.#compile.tree?.inputs().probed)
   }
 
+  /** Call this with the files that a preprocessed text was made from. Any that the tree lacks may only be named by `#line`. */
+  noteText(files: readonly string[]): void {
+    const known = this.#compile.keyed?.inputs().files ?? []
+    const real = files.filter((name) => !NO_FILE.test(name))
+    this.#isTextKnown = firstUnknown(this.#components.table, this.#init.call.hello.cwd, real, known) === undefined
+  }
+
   /**
-   * Checks that the compiler reports no file beyond those that the action has. Otherwise the scanner was wrong, unless the
-   * files have changed, and the source is keyed by its preprocessed text from now on. Never rejects.
+   * Has the compiler confirm what the scanner has found. If the scanner was wrong, the source is keyed by its preprocessed
+   * text from now on. Never rejects.
    */
-  async unlistedInput(result: Pick<CompileResult, 'outputs'>): Promise<Uncached | undefined> {
-    const { table, scannerChecks, cacheRules, privacy } = this.#components
-    const { call, invocation } = this.#init
-    this.listInputsIfDue()
-    const { files } = (this.#compile.tree ?? this.#compile.keyed)?.inputs() ?? NO_PATHS
-    const reported = reportedIn(invocation, result).concat((await this.#listed) ?? [])
-    const file = firstUnknown(table, call.hello.cwd, reported, files)
-    if (file === undefined) return undefined
-    const change = await this.#change(undefined)
-    if (change !== undefined) return change
-    if (this.#compile.tree !== undefined)
-      scannerChecks.noteMismatch(this.#optionSet(), { source: this.#compile.sourcePath, file })
+  async scannerFault(produced: ReportedRun): Promise<Uncached | undefined> {
+    const { scannerChecks, cacheRules, privacy } = this.#components
+    const { call, extent } = this.#init
+    const { tree, keyed, sourcePath } = this.#compile
+    const fault = (await this.#unknownFile(produced)) ?? (await this.#unknownTime())
+    if (fault === undefined) return undefined
     // A worker that is a replica of the key may have stored the result by itself.
     const allowed = privacy.destinationsOf({ call })
-    if (this.#compile.keyed)
-      cacheRules.overrule(this.#compile.keyed.key, undefined, typeof allowed === 'string' ? NOT_SHARED : allowed)
-    return { reason: 'unlisted-input', cause: file }
+    if (keyed) cacheRules.overrule(keyed.key, undefined, typeof allowed === 'string' ? NOT_SHARED : allowed)
+    const change = await this.#change(undefined)
+    // All configure tests have the same name, and no other key.
+    if (change !== undefined || tree === undefined || extent === 'whole') return change ?? fault
+    if (fault.reason === 'tells-time') this.#notePastedTime()
+    else if (fault.cause !== undefined) scannerChecks.noteMismatch({ source: sourcePath, file: fault.cause })
+    return fault
+  }
+
+  /** Whether a worker's compile has failed with these messages because the scanner was wrong. Never rejects. */
+  async faultBehind(stderr: Uint8Array): Promise<LocalReason | undefined> {
+    const { scannerChecks } = this.#components
+    const { keyed, sourcePath: source } = this.#compile
+    if (this.report.mayCheckTime && reportsTimeMacro(stderr)) {
+      this.#notePastedTime()
+      return 'tells-time'
+    }
+    // Only a header that is missing is worth a run of the preprocessor.
+    if (keyed?.tree === undefined || !asBuffer(stderr).includes('fatal error')) return undefined
+    const result = { outputs: new Map(), stdout: new Uint8Array(), stderr }
+    const file = (await this.#unknownFile({ result, exitCode: 1, readFrom: 'files' }))?.cause
+    if (file === undefined || (await this.#change(undefined)) !== undefined) return undefined
+    scannerChecks.noteMismatch({ source, file })
+    return 'extra-input'
+  }
+
+  #notePastedTime(): void {
+    const { sourcePath } = this.#compile
+    this.#components.scannerChecks.noteObjection(sourcePath, { reason: 'pasted-time', cause: sourcePath })
+  }
+
+  async #unknownFile(produced: ReportedRun): Promise<Uncached | undefined> {
+    const { table } = this.#components
+    const { call, invocation } = this.#init
+    const { tree, keyed } = this.#compile
+    const { files, probed = [] } = (tree ?? keyed)?.inputs() ?? NO_PATHS
+    // A worker's compiler sees no other files than the tree's, and a key from preprocessed text is the compiler's own.
+    const isListed =
+      keyed?.tree === undefined || produced.readFrom === 'copies' || this.#isTextKnown || this.report.isListed(produced)
+    const listed = isListed ? [] : await this.report.files()
+    const hasFailed = produced.exitCode !== 0
+    // A driver that rejects an option reads nothing.
+    const mayHaveRead = !hasFailed || asBuffer(produced.result.stderr).includes(invocation.source)
+    if (!isListed && listed.length === 0 && mayHaveRead) return UNPROVEN
+    const isMissing = (name: string) => wasSearched(name, probed) && !table.exists(inFolder(call.hello.cwd, name))
+    const found = hasFailed ? listed.filter((name) => !isMissing(name)) : listed
+    const names = produced.inputList === undefined ? [...reportedIn(invocation, produced.result), ...found] : found
+    const cause = firstUnknown(table, call.hello.cwd, names, files)
+    return cause === undefined ? undefined : { reason: 'unlisted-input', cause }
+  }
+
+  async #unknownTime(): Promise<Uncached | undefined> {
+    const isMissed = this.#compile.keyed?.tree !== undefined && (await this.report.missesTime())
+    return isMissed === undefined ? UNPROVEN : isMissed ? { reason: 'tells-time' } : undefined
   }
 
   /** What may have changed since the call began. The launcher may have exited by now; its view was compared before. */

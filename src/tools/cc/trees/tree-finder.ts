@@ -9,6 +9,7 @@ import type { ScanThreads } from '../includes/closure-walk.ts'
 import type { ClosureRequest, FoundAndMissing, IncludeClosure } from '../includes/include-closure.ts'
 import { IncludeScanner } from '../includes/include-scanner.ts'
 import { moduleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
+import { NamedPipes } from '../includes/named-pipes.ts'
 import type { PrecompiledSources } from '../includes/precompiled-sources.ts'
 import type { LinkClosure } from '../links/link-closure.ts'
 import { type FitTree, type Unfit, unfit } from './built-tree.ts'
@@ -28,10 +29,12 @@ export class TreeFinder {
   readonly #view: PathTable
   readonly #scanner: IncludeScanner
   readonly #components: TreeFinderComponents
+  readonly #pipes: NamedPipes
 
   constructor(components: TreeFinderComponents) {
     this.#components = components
     this.#view = components.files
+    this.#pipes = new NamedPipes(components)
     this.#scanner = new IncludeScanner(components)
   }
 
@@ -63,6 +66,8 @@ export class TreeFinder {
       forcedIncludes,
       probed: modules === undefined || modules.kind === 'named' ? [] : [STANDARD_HEADER_UNIT],
       defines,
+      skipsAssertions: query.skipsAssertions,
+      hasPathsInFunctionNames: LANGUAGES[language].cxx === true && !FAMILIES[family].outputs.mapsAllFileNames,
       searchesIncluders: query.searchesIncluders,
       reportedIncludes,
       pass,
@@ -73,6 +78,13 @@ export class TreeFinder {
     const configs = configName === undefined ? [] : pathsAbove(headers(), configName)
     const closure = this.#withExtraInputs(included, cwd, [...query.extraInputs, ...configs], pass)
     if (closure.blocked !== undefined) onBlocked?.(closure.blocked.path)
+    // Our own run of the preprocessor would come next, and would take what the pipe holds for the compiler.
+    const isOpenEnded = onBlocked !== undefined && closure.unresolved !== undefined && closure.pending === undefined
+    const pipe = isOpenEnded ? this.#pipes.firstNear(closure.files, searchPath) : undefined
+    if (pipe !== undefined) {
+      onBlocked?.(pipe)
+      return { built: unfit('unreadable', pipe) }
+    }
     if (closure.unresolved !== undefined)
       return { built: unfit(closure.unresolved, closure.cause), orphan: closure.orphan, pending: closure.pending }
     // Outside C++, `import` and `module` are ordinary names. `@import` needs `-fmodules`, which stays local.

@@ -31,6 +31,7 @@ export function treeQuery(
     looked,
     decision,
     defines: options.defines,
+    skipsAssertions: options.defines.some((define) => /^NDEBUG\b/.test(define)) && !undefinesNdebug(args),
     forcedIncludes: options.forcedIncludes,
     sysroot: options.sysroot,
     extraInputs: [...extraInputs, ...implicitInputs, ...(specs?.paths ?? [])],
@@ -39,4 +40,8 @@ export function treeQuery(
     warnsOfPrecompiled: args.some((arg) => arg.endsWith('invalid-pch')),
     showsRealPaths: frontend !== undefined || args.includes('-fdiagnostics-absolute-paths'),
   }
+}
+
+function undefinesNdebug(args: readonly string[]): boolean {
+  return args.some((arg, at) => arg.includes('NDEBUG') && (arg.includes('-U') || args[at - 1] === '-U'))
 }

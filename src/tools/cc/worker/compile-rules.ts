@@ -14,6 +14,7 @@ import { compilesCxx } from '../calls/call-target.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import { isShippedVariable } from '../calls/environment.ts'
 import type { Tolerance } from '../calls/invocation.ts'
+import { reportsTimeMacro, TIME_WARNING, timeCheckVariables } from '../calls/time-macros.ts'
 import { vouchedFor } from '../calls/unlisted-options.ts'
 import { isDiagnosticsFormat, withoutRecordedOptions } from '../diagnostics/choose-format.ts'
 import { FAMILIES } from '../families/families.ts'
@@ -119,11 +120,12 @@ async function compile(
 ): Promise<RunResult> {
   const { family, equivalenceArgs = [] } = toolchain
   if (family === undefined) throw refused('toolchain-missing')
-  const { cwd, calledAs, outputs, format = PLAIN_FORMAT } = request
+  const { cwd, calledAs, outputs, checksTime, format = PLAIN_FORMAT } = request
   const unrecorded = withoutRecordedOptions(format, family, request.args)
   const formatted = asked(request, unrecorded)
   // Debug information names the working directory as PWD does, which may lead through symbolic links.
   const env = [`PATH=${programFolders(toolchain).join(delimiter)}`, `PWD=${cwd}`, ...formatted.env]
+  if (checksTime) env.push(...timeCheckVariables({ family, target: toolchain.target }))
   const run = (args: readonly string[]) =>
     runner.run(
       {
@@ -137,7 +139,7 @@ async function compile(
       },
       signal,
     )
-  const args = [...equivalenceArgs, ...formatted.args]
+  const args = [...equivalenceArgs, ...(checksTime ? [TIME_WARNING] : []), ...formatted.args]
   const piped = isObserved(request) ? args : pipedStages(family, args)
   let result: RunResult
   try {
@@ -153,7 +155,7 @@ async function compile(
   }
   // If the compiler was upgraded while the job waited or ran, nobody knows which version made the result.
   if (!(await ended(result.exitCode, result.stderr))) throw refused('toolchain-missing')
-  return result
+  return checksTime && reportsTimeMacro(result.stderr) ? { ...result, exitCode: 1 } : result
 }
 
 /**
@@ -188,7 +190,7 @@ function confirmedRuns(queries: Queries, run: WorkerRules['run']): WorkerRules['
     const markers = tree && gccMarkers(runnable, tree.folders)
     const parse = async () => {
       // Variables such as CPATH only add directories, and the client leaves them out too.
-      const dryRun = { ...request, args, env: [], outputs: [], format: undefined }
+      const dryRun = { ...request, args, env: [], outputs: [], format: undefined, checksTime: false }
       const shown = tree ? { compiler, tree, files } : { compiler, files: [] }
       const { stderr } = await run(dryRun, runnable, shown, signal)
       if (decisionIn(Buffer.from(stderr).toString()) !== decision) throw refused('inexact')
