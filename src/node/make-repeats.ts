@@ -88,7 +88,15 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts, shared: Sha
     version: basics.version,
     cache: shared.compiles,
   }
-  const imported = new ImportedParts({ ...common, random: basics.random, batches: shared.batches, rules, quarantine })
+  const { lookupGraceMs } = settings
+  const imported = new ImportedParts({
+    ...common,
+    random: basics.random,
+    batches: shared.batches,
+    rules,
+    quarantine,
+    lookupGraceMs,
+  })
   const components = { ...common, imported }
   const recorder: Recorder = new Recorder(components)
   const hits = new RepeatedHits(components)

@@ -20,7 +20,11 @@ import { surveyOf } from './survey.ts'
 
 export type ImportedPartsComponents = LocalAnswerComponents &
   Omit<PackUseComponents, 'stopping' | 'track' | 'onFetched'> &
-  PartSamplesComponents & { readonly exchange: Pick<PackExchange, 'fetch'> }
+  PartSamplesComponents & {
+    readonly exchange: Pick<PackExchange, 'fetch'>
+    /** Extra time for each lookup. */
+    readonly lookupGraceMs?: number
+  }
 
 const isQuery = fields({
   pack: (value): value is Sha256Hex => text(value) && isSha256(value),
@@ -89,14 +93,14 @@ export class ImportedParts {
   /** Answers a launcher that has found a pending part to hold, with the part's local section in hexadecimal. */
   async answer(query: unknown): Promise<string | null> {
     if (!isQuery(query)) return null
-    const { packs, clock } = this.#components
+    const { packs, clock, lookupGraceMs = 0 } = this.#components
     const use = this.#useIn(query.pack, query.build || undefined)
     const find = () => packs.find(query.pack)?.find(query.part, query.id)
     const part = find()
     if (use === undefined || part === undefined || part.state === 'unchecked') return null
     if (part.state === 'pending' && use.sampled.has(part.name)) return this.#samples.expect(query.pack, part)
     if (part.state === 'pending')
-      await withDeadline(clock, QUERY_MAX_MS, undefined, () => use.need(part)).catch(() => undefined)
+      await withDeadline(clock, QUERY_MAX_MS + lookupGraceMs, undefined, () => use.need(part)).catch(() => undefined)
     const { state, local } = find() ?? part
     return state === 'ready' ? Buffer.from(local).toString('hex') : null
   }
