@@ -76,7 +76,7 @@ export async function runChain(
     timeoutMs: BUILD_MAX_MS,
   })
   clearTimeout(deadline)
-  // The node takes ccache's link in its PATH for the compiler, answers in its place and queries it: see docs/caveats.md.
+  // The node takes ccache's link in its PATH for the compiler, answers in its place and queries it: see docs/recipes.md.
   const isCcacheCompiler = chain.slice(0, chain.indexOf('hgbuild')).includes('ccache-in-path')
   await (isCcacheCompiler ? flushNodes(client) : flushCalls(client))
   if (isCcacheCompiler) rmSync(join(shared, 'records/ccache'), { force: true })

@@ -3,6 +3,7 @@ import { LAUNCHER_TEMPORARIES_MAX, PRINTED_MAX_BYTES } from '../../../base/limit
 import type { AheadPlan, Planned, Tool, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import { leaveToCompiler } from '../../../execution/planning/delivery.ts'
+import { changingCcacheSetting } from '../../../toolchain/ccache-settings.ts'
 import { startedByScript } from '../../../toolchain/forwarding-script.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
@@ -110,6 +111,9 @@ async function invocationOf(
   const compiled = parsed.kind === 'compile' ? parsed : (parsed.localOnly ?? parsed.lists?.[0])
   if (compiled !== undefined && runsOtherPrograms(components, call, compiled))
     return untouched(call, withOtherPrograms(parsed))
+  const ofCcache = changingCcacheSetting(hello.compiler, env)
+  if (ofCcache !== undefined)
+    return untouched(call, parsed.kind === 'compile' ? local('host-specific', `ccache's ${ofCcache}`) : parsed)
 
   const complete = await withDriverInputs(
     components,
