@@ -139,14 +139,44 @@ bool is_loadable(const char *library, const char *loader) {
   return path_in(loader) != NULL && access(library, R_OK | X_OK) == 0 && is_recorded_file(path_in(loader), loader);
 }
 
-bool can_preload(const char *path, const char *loader) {
-  static const char *const SANITIZERS[] = {"san.so", "libclang_rt.", "san_init", NULL};
-  struct program program;
-  ElfW(Shdr) names;
-  if (path_in(loader) == NULL || !open_program(&program, path, path_in(loader))) return false;
-  bool can = find_section(&program, ".dynstr", &names) && find_text(&program, &names, SANITIZERS) == NULL;
-  close(program.fd);
-  return can;
+/* Whether a program needs libraries other than those of C and C++, which start nothing unless it asks them to. */
+static bool has_other_libraries(const struct program *program, const ElfW(Shdr) *names) {
+  static const char *const STANDARD[] = {"libc.", "libm.", "libpthread.", "libstdc++.", "libc++", "libgcc_s.", "ld-linux", NULL};
+  ElfW(Shdr) section;
+  ElfW(Dyn) entry;
+  if (!find_section(program, ".dynamic", &section)) return true;
+  for (size_t at = 0; at < section.sh_size; at += sizeof entry) {
+    char name[OVERLAP_BYTES];
+    if (!read_at(program, section.sh_offset + at, &entry, sizeof entry)) return true;
+    if (entry.d_tag != DT_NEEDED) continue;
+    if (!read_at(program, names->sh_offset + entry.d_un.d_val, name, sizeof name)) return true;
+    const char *const *standard = STANDARD;
+    while (*standard != NULL && strncmp(name, *standard, strlen(*standard)) != 0) standard++;
+    if (*standard == NULL) return true;
+  }
+  return false;
 }
+
+static enum starting read_starting(const struct program *program) {
+  static const char *const SANITIZERS[] = {"san.so", "libclang_rt.", "san_init", NULL};
+  static const char *const GO_SECTIONS[] = {".go.buildinfo", ".note.go.buildid", NULL};
+  static const char *const STARTING_FUNCTIONS[] = {"execl", "execv", "posix_spawn", "system", "popen", "dlopen", NULL};
+  ElfW(Shdr) names, sections;
+  if (!find_section(program, ".dynstr", &names) || find_text(program, &names, SANITIZERS) != NULL) return STARTS_UNSEEN;
+  if (!read_section(program, program->header.e_shstrndx, &sections) || find_text(program, &sections, GO_SECTIONS) != NULL)
+    return STARTS_UNSEEN;
+  return find_text(program, &names, STARTING_FUNCTIONS) != NULL || has_other_libraries(program, &names) ? STARTS_THROUGH_LIBC
+                                                                                                         : STARTS_NOTHING;
+}
+
+enum starting starting_of(const char *path, const char *loader) {
+  struct program program;
+  if (path == NULL || path_in(loader) == NULL || !open_program(&program, path, path_in(loader))) return STARTS_UNSEEN;
+  enum starting starting = read_starting(&program);
+  close(program.fd);
+  return starting;
+}
+
+bool can_preload(const char *path, const char *loader) { return starting_of(path, loader) != STARTS_UNSEEN; }
 
 #endif

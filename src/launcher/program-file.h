@@ -33,7 +33,18 @@ bool is_recorded_file(const char *path, const char *record);
  */
 bool is_loadable(const char *library, const char *loader);
 
-/* Whether a program uses that loader's path and no sanitizer. Mirrored in src/cli/wrappers/build-tools.ts. */
+/* How a program may start others. Mirrored in src/cli/wrappers/build-tools.ts. */
+enum starting {
+  /* It has another loader or none, or a sanitizer, or makes the system calls itself, as Go does. */
+  STARTS_UNSEEN,
+  STARTS_THROUGH_LIBC,
+  /* Neither it nor its libraries have the means. */
+  STARTS_NOTHING
+};
+
+enum starting starting_of(const char *path, const char *loader);
+
+/* Whether the library can be loaded into a program, and sees all that it starts. */
 bool can_preload(const char *path, const char *loader);
 
 #endif

@@ -101,7 +101,7 @@ export const LINKS: Readonly<Record<string, Link>> = {
   busybox: { words: ['busybox', 'sh', '-c', '"$@"; exit', 'sh'], runsInOldRoot: true },
   go: { words: ['@/bin/start-go'], weight: 2, runsInOldRoot: true },
   'small-thread': { words: ['@/bin/start-dynamic', 'thread', '@/sdk/sh', '-c', 'exec "$@"', 'sh'] },
-  ...starters('dynamic', {}),
+  ...starters('dynamic', { isFollowed: true }),
   ...starters('static', { runsInOldRoot: true }),
   // These cannot run with the library that fakeroot or Bear preloads.
   ...starters('i386', { groups: ['preload'] }),
@@ -156,9 +156,9 @@ function oldRoot(...words: readonly string[]): Link {
   return { words, groups: ['root', 'preload'], places: BELOW_HGBUILD, stopsHelp: BELOW_HGBUILD, entersOldRoot: true }
 }
 
-/** As the build's own command it has the preload library, which passes nothing of ours on to another root. */
+/** Below hgbuild it has the preload library, which passes nothing of ours on to another root. */
 function throughMusl(...words: readonly string[]): Link {
-  return { words: [...words, ...BACK_FROM_MUSL], groups: ['root', 'preload'], stopsHelp: ['make'] }
+  return { words: [...words, ...BACK_FROM_MUSL], groups: ['root', 'preload'], stopsHelp: BELOW_HGBUILD }
 }
 
 /** One build of programs/start.c, with each of its ways to start a program. */

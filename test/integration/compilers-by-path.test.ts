@@ -65,8 +65,11 @@ test('a compiler outside PATH is caught when it starts', { skip: missing() }, as
   const build = () => project.hgbuild('sh', '-ec', calls.map((call) => `${call} -c one.c`).join('\n'))
   await build()
   assert.match(await build(), new RegExp(`: ${calls.length} compiles: ${calls.length} cached`))
-  // stdbuf is no build tool: the library does not see what it starts.
-  const missed = await project.hgbuild('env', 'stdbuf', '-oL', `${sdk}/gcc`, '-c', 'one.c')
+  assert.match(await project.hgbuild('env', 'stdbuf', '-oL', `${sdk}/gcc`, '-c', 'one.c'), COMPILED)
+  // The library does not see what a static program starts.
+  project.write('static.c', '#include <unistd.h>\nint main(int n, char **v) { return execv(v[1], v + 1); }\n')
+  await project.run(GCC, '-static', 'static.c', '-o', 'static')
+  const missed = await project.hgbuild('env', './static', `${sdk}/gcc`, '-c', 'one.c')
   assert.match(missed, /this build wrote "one.o" without the mesh/)
   assert.doesNotMatch(missed, /no compiles/)
   const relative = await project.hgbuild('sh', '-c', 'sdk/gcc -no-canonical-prefixes -v')

@@ -41,6 +41,10 @@ test('a wrapper runs its own compiler, whatever argv[0] says', { skip: missing('
   assert.match(await project.hgbuild('./start', GCC, '/usr/bin/../bin/gcc', '-c', 'a.c'), ONE_COMPILE)
 })
 
+/** Linked statically, it finds the wrappers in PATH, and so does what it starts, as everything does on macOS. */
+const STATIC =
+  '#include <unistd.h>\nint main(int count, char **args) { return count < 2 || execvp(args[1], args + 1); }\n'
+
 /** The ways in which shims find the next program of their name. */
 const SEARCHES = {
   'removes its directory from PATH': `PATH=$(printf %s "$PATH" | tr : '\\n' | grep -vxF "$SHIMS" | paste -sd:); exec "$name" "$@"`,
@@ -51,9 +55,13 @@ const SEARCHES = {
 /** A project with shims for gcc and ld in PATH. Each run of one adds a line to `runs`. */
 async function withShims(t: TestContext, search: string) {
   const script = `#!/bin/sh\nname=\${0##*/}; echo "$name" >>runs; [ "$(wc -l <runs)" -lt 10 ] || exit 9\n${search}\n`
-  const project = new BuildFolder(t, { 'shims/gcc': script, 'start.c': START, 'a.c': 'int main(void) { return 0; }\n' })
+  const project = new BuildFolder(t, {
+    'shims/gcc': script,
+    'static.c': STATIC,
+    'a.c': 'int main(void) { return 0; }\n',
+  })
   await project.run('chmod', '+x', 'shims/gcc')
-  await project.run(GCC, 'start.c', '-o', 'start')
+  await project.run(GCC, '-static', 'static.c', '-o', 'static')
   const shims = join(project.path, 'shims')
   symlinkSync('gcc', join(shims, 'ld'))
   const env = ['env', `SHIMS=${shims}`, `PATH=${shims}:${project.env['PATH']}`]
@@ -67,14 +75,17 @@ async function withShims(t: TestContext, search: string) {
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
 
-// stdbuf is no build tool, so what it starts finds the wrappers in PATH, as everything does on macOS.
 suite('a shim runs as often as without hgbuild', { skip: missing() }, () => {
   for (const [way, search] of Object.entries(SEARCHES)) {
     test(`if it ${way}`, async (t) => {
       const { shims, runsOf } = await withShims(t, search)
-      const byPath = way.startsWith('removes') ? [`${shims}/gcc a.c`, `${shims}/ld --version`] : []
-      for (const command of ['ld --version', 'gcc a.c', ...byPath]) {
-        const build = ['sh', '-c', `stdbuf -oL ${command}`]
+      const [byName, byPath] = [
+        ['ld --version', 'gcc a.c'],
+        [`${shims}/gcc a.c`, `${shims}/ld --version`],
+      ]
+      const unseen = [...byName, ...(way.startsWith('removes') ? byPath : [])].map((command) => `./static ${command}`)
+      for (const command of [...unseen, ...[...byName, ...byPath].map((each) => `stdbuf -oL ${each}`)]) {
+        const build = ['sh', '-c', command]
         assert.equal(await runsOf(HGBUILD, ...build), await runsOf(...build), command)
       }
     })
@@ -84,11 +95,53 @@ suite('a shim runs as often as without hgbuild', { skip: missing() }, () => {
 test('of the tools that hide others beside a compiler, binutils stay themselves and scripts get help', {
   skip: missing(),
 }, async (t) => {
-  const project = new BuildFolder(t, { 'sdk/c99': '#!/bin/sh\nexec gcc "$@"\n', 'a.c': 'int a;\n' })
-  await project.run('sh', '-ec', `chmod +x sdk/c99; ln -s ${GCC} sdk; cp /usr/bin/strip sdk`)
+  const project = new BuildFolder(t, { 'sdk/c99': '#!/bin/sh\nexec gcc "$@"\n', 'a.c': 'int a;\n', 'static.c': STATIC })
+  await project.run(
+    'sh',
+    '-ec',
+    `gcc -static static.c -o static; chmod +x sdk/c99; ln -s ${GCC} sdk; cp /usr/bin/strip sdk`,
+  )
   const build = ['env', `PATH=${project.path}/sdk:${project.env['PATH']}`, HGBUILD, 'sh', '-c']
-  await project.run(...build, `stdbuf -oL sh -c 'cmp "$(command -v strip)" sdk/strip'`)
-  assert.match(await project.run(...build, 'stdbuf -oL c99 -c a.c'), ONE_COMPILE)
+  await project.run(...build, `./static sh -c 'cmp "$(command -v strip)" sdk/strip'`)
+  assert.match(await project.run(...build, './static c99 -c a.c'), ONE_COMPILE)
+})
+
+test('a dynamically linked program sees the user’s PATH, and its compiles reach the node', {
+  skip: missing(),
+}, async (t) => {
+  const project = new BuildFolder(t, {
+    'a.c': 'int a;\n',
+    'show.c': '#include <stdio.h>\n#include <stdlib.h>\nint main(void) { return puts(getenv("PATH")) < 0; }\n',
+    'build.awk': 'BEGIN { print ENVIRON["PATH"]; fflush(); system("gcc -c a.c") }\n',
+    'library.c': '#include <stdlib.h>\nint compile(void) { return system("gcc -O1 -c a.c"); }\n',
+    'main.c': 'int compile(void);\nint main(void) { return compile(); }\n',
+  })
+  await project.run(
+    'sh',
+    '-ec',
+    'gcc show.c -o show; gcc -shared -fPIC library.c -o libown.so; gcc main.c ./libown.so -o main',
+  )
+  const script = `echo "$PATH"; ./show; awk -f build.awk; ./main; LD_TRACE_LOADED_OBJECTS=1 ./main | grep -c hybridgrid.so`
+  const [ofShell, ...others] = (await project.hgbuild('sh', '-c', `${script} || :`)).trimEnd().split('\n')
+  assert.match(others.pop() ?? '', /: 2 compiles: /)
+  assert.deepEqual(others, [ofShell, ofShell, '0'])
+})
+
+test('a link to ccache gives ccache’s own result if that rewrites paths', { skip: missing('ccache') }, async (t) => {
+  const project = new BuildFolder(t, { 'a.c': 'const char *file = __FILE__;\n' })
+  await project.run('sh', '-c', 'mkdir links; ln -s "$(command -v ccache)" links/gcc')
+  const env = ['env', `PATH=${project.path}/links:${project.env['PATH']}`]
+  const build = async (...prefix: readonly string[]) => {
+    const said = await project.run(...env, ...prefix, 'sh', '-c', `gcc -MD -c ${project.path}/a.c`)
+    return { said, outputs: [project.read('a.o'), project.read('a.d')] }
+  }
+  await build(HGBUILD)
+  assert.match((await build(HGBUILD)).said, /1 cached/)
+  const base = `CCACHE_BASEDIR=${project.path}`
+  assert.deepEqual((await build(base, HGBUILD)).outputs, (await build(base)).outputs)
+  project.write('ccache/ccache.conf', `base_dir = ${project.path}\n`)
+  assert.deepEqual((await build(HGBUILD)).outputs, (await build()).outputs)
+  assert.match(project.read('a.d'), /^a\.o: (?:\.\/)?a\.c/)
 })
 
 /** `spawn ARGS…` starts a program from a thread with the smallest stack that the system allows. */

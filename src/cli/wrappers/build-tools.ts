@@ -19,8 +19,8 @@ export const WRAPPED_BUILD_TOOLS = [...WRAPPED_BUILD_SYSTEMS, ...STARTERS.filter
 export const COMPILE_RECORDERS: readonly string[] = ['bear']
 
 /**
- * Programs that start other programs during builds, with an optional version suffix (`python3.12`, `cmake3`). Our
- * library (preload.ts) is loaded only into these and the user's own command, never into compilers or a project's tests.
+ * Programs that start other programs during builds, with an optional version suffix (`python3.12`, `cmake3`). They
+ * are examined once. Our library (preload.ts) examines any other program each time that it starts.
  */
 export const BUILD_TOOL_NAMES = [
   'sh|dash|bash|zsh|ksh|mksh|env|nice|ionice|nohup|setsid|taskset|time|timeout|xargs|find|flock|which',
@@ -91,7 +91,7 @@ export function isRunByTool(
 
 /**
  * Whether the library can follow a command that is no known build tool. Its program must start others through the C
- * library itself: Go makes system calls instead, and Java leaves it to a helper. Those need the wrappers in PATH.
+ * library. Go makes system calls instead, and needs the wrappers in PATH.
  */
 export function isFollowable(
   [program = '', ...args]: readonly string[],
@@ -101,8 +101,7 @@ export function isFollowable(
   if (file === undefined || isOneCompile([program, ...args])) return false
   const [, interpreter = file] = INTERPRETER.exec(headOf(file, LINE_BYTES).toString('latin1')) ?? []
   if (preloadableTools([interpreter]).length === 0 || (statSync(interpreter).mode & SET_ID) !== 0) return false
-  const head = headOf(interpreter, HEAD_BYTES).toString('latin1')
-  return STARTING_FUNCTION.test(head) && !head.includes(GO_NOTE)
+  return !headOf(interpreter, HEAD_BYTES).includes(GO_NOTE, 'latin1')
 }
 
 /** False only for a dynamically linked ELF program that has no means to start another, such as GNU's `strip`. */

@@ -6,6 +6,8 @@
 #include "table.h"
 
 #define NAME "LD_PRELOAD="
+/* Has the loader print a program's libraries instead of running it. */
+#define LISTS_LIBRARIES "LD_TRACE_LOADED_OBJECTS="
 enum { NAME_BYTES = sizeof NAME - 1 };
 
 /* Finds this library in a list separated by spaces or colons, or returns NULL. */
@@ -42,6 +44,7 @@ struct preload_size measure_preload_env(char *const *env) {
   char *libraries = NULL;
   for (; env != NULL && env[count] != NULL; count++) {
     if (count == VARIABLES_MAX) return NONE;
+    if (strncmp(env[count], LISTS_LIBRARIES, sizeof LISTS_LIBRARIES - 1) == 0) return NONE;
     if (strncmp(env[count], NAME, NAME_BYTES) != 0) continue;
     if (libraries != NULL) return NONE; /* Set twice, so it is unclear which applies. */
     libraries = env[count] + NAME_BYTES;

@@ -1,6 +1,6 @@
 /*
- * An LD_PRELOAD library for build tools only. When a tool runs a compiler, this runs its wrapper instead, or the
- * launcher if it has none. Anything unusual is run unchanged.
+ * An LD_PRELOAD library for the programs of a build that can start others. When one runs a compiler, this runs its wrapper
+ * instead, or the launcher if it has none. Anything unusual is run unchanged.
  */
 #include "../platform.h"
 
@@ -77,7 +77,7 @@ static int start_as(const struct start *start, const char *file, char *const *en
   return spawn(start->pid, file, start->actions, start->attributes, start->argv, env);
 }
 
-/* Starts a program that runs without this library. It finds the wrappers in PATH. */
+/* Starts a program that this library cannot follow. It finds the wrappers in PATH. */
 static int start_other(const struct start *start, const char *file, char *const *env) {
   size_t count = 0, at = SIZE_MAX;
   for (; env != NULL && env[count] != NULL; count++) {
@@ -142,8 +142,9 @@ static int start_routed(const struct start *given, const char *file, char *const
   if (is_hgbuild(file) && add_build_variables(env, FOR_WRAPPER, NULL) > 0) return start_in_build(start, file, env, FOR_WRAPPER);
   if (route.wrapper != NULL && start_in_build(start, route.wrapper, env, FOR_WRAPPER) == 0) return 0;
   if (route.wrapper == NULL && is_unlisted_compiler(path, start->argv, env) && start_launcher(*start, path, env) == 0) return 0;
+  enum starting starting = route.wrapper != NULL || is_driver(file) ? STARTS_NOTHING : starting_of_other(path);
   errno = error;
-  return route.wrapper != NULL || is_driver(file) ? start_as(start, file, env) : start_other(start, file, env);
+  return (starting == STARTS_NOTHING ? start_as : starting == STARTS_UNSEEN ? start_other : start_tool)(start, file, env);
 }
 
 static int start_sccache(struct start start, const char *file, const char *compiler, char *const *env) {

@@ -1,10 +1,9 @@
 #include "programs.h"
 
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include "../program-file.h"
+#include "../compiler-name.h"
 #include "../text.h"
 #include "table.h"
 
@@ -12,6 +11,8 @@ const char *base_name(const char *path) {
   const char *slash = strrchr(path, '/');
   return slash == NULL ? path : slash + 1;
 }
+
+static bool is_sccache(const char *file) { return strcmp(base_name(file), "sccache") == 0; }
 
 /* Whether a name, less a version as in `python3.12`, is that of a build tool. */
 static bool is_tool_name(const char *name) {
@@ -25,17 +26,11 @@ static bool is_tool_name(const char *name) {
   return false;
 }
 
-/*
- * Whether this is a build tool, also one outside PATH, as in an SDK or a Python virtual environment. A regular file with
- * a relative path does not count: `./python` is what its project builds and tests.
- */
+/* Whether this is a build tool, also one outside PATH, as in an SDK or a Python virtual environment. */
 static bool is_tool(const char *path) {
-  struct stat file;
   if (!is_tool_name(base_name(path))) return false;
   /* A build may replace a tool with a program that rejects this library, such as one linked with AddressSanitizer. */
-  if (is_recorded_file(path, table_lookup(path))) return true;
-  bool is_installed = path[0] == '/' || (lstat(path, &file) == 0 && S_ISLNK(file.st_mode));
-  return is_installed && can_preload(path, table_lookup("=loader"));
+  return is_recorded_file(path, table_lookup(path)) || can_preload(path, table_lookup("=loader"));
 }
 
 /* Whether a script's first line names a build tool. */
@@ -52,6 +47,14 @@ struct route route_of(const char *path) {
   const char *record = path[0] == '/' ? table_lookup(path) : NULL;
   if (record != NULL && *record == '/') return (struct route){record, false};
   return (struct route){NULL, is_tool(path) || is_tool_script(path)};
+}
+
+enum starting starting_of_other(const char *path) {
+  /* The first two may be our launcher. sccache leaves its compiles to a server, and sends it only PATH. */
+  if (path == NULL || is_hgbuild(path) || looks_like_compiler(path) || is_sccache(path)) return STARTS_UNSEEN;
+  char line[SHEBANG_MAX_BYTES];
+  const char *interpreter = interpreter_of(line, path);
+  return starting_of(interpreter == NULL ? path : interpreter, table_lookup("=loader"));
 }
 
 size_t search_bytes(const char *file, const char *folders) {
@@ -105,7 +108,7 @@ bool is_driver(const char *file) {
 
 const char *wrapper_for_sccache(const char *file, char *const *argv) {
   if (file == NULL || argv == NULL || argv[0] == NULL || argv[1] == NULL) return NULL;
-  if (strcmp(base_name(file), "sccache") != 0) return NULL;
+  if (!is_sccache(file)) return NULL;
   const char *record = table_lookup(argv[1]);
   return argv[1][0] == '/' && record != NULL && *record == '/' && access(record, X_OK) == 0 ? record : NULL;
 }

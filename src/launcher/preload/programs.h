@@ -3,6 +3,7 @@
 #define HG_PROGRAMS_H
 
 #include "../platform.h"
+#include "../program-file.h"
 
 /* Marks a function that replaces the C library's. */
 #define REPLACES __attribute__((visibility("default")))
@@ -28,6 +29,9 @@ const char *find_program(char *buffer, const char *file, const char *folders);
 
 /* Classifies the program at `path`, which may be NULL. */
 struct route route_of(const char *path);
+
+/* How any other program or script starts programs. */
+enum starting starting_of_other(const char *path);
 
 /*
  * Whether this is named like a compiler driver, such as `gfortran-12`. With wrappers in PATH, its errors would show our
