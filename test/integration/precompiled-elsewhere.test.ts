@@ -38,3 +38,19 @@ test('so is one in a directory of them, as with qmake, also after a restart', { 
   await compile()
   assert.match(project.read('m.s'), /4242/)
 })
+
+const noClang = spawnSync('clang-19', ['--version']).status !== 0 && 'clang-19 is not installed'
+
+test("clang's header names the directories of the gcc that is installed now", { skip: noClang }, async (t) => {
+  const gcc = 'root/usr/lib/gcc/x86_64-linux-gnu'
+  const project = new BuildFolder(t, { 'pre.h': 'int a;\n', [`${gcc}/12/crtbegin.o`]: '' })
+  const script = 'clang-19 --target=x86_64-linux-gnu --sysroot=$PWD/root -x c-header pre.h -o pre.h.pch'
+  const build = () => project.hgbuild('sh', '-c', script)
+  await build()
+  await flushCalls(project)
+  assert.match(await build(), /1 cached/)
+  await project.run('mv', `${gcc}/12`, `${gcc}/13`)
+  await build()
+  await project.run('mv', 'pre.h.pch', 'ours.pch')
+  await project.run('sh', '-c', `${script} && cmp pre.h.pch ours.pch`)
+})

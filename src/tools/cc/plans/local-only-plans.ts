@@ -118,7 +118,8 @@ export async function planPrecompiledHeader(
   if (identity === undefined) return { ...untouched(call, local), noTree: compile.noTree, uncached: compile.uncached }
   const holdsTimes = FAMILIES[local.localOnly.family].precompiled.recordsFileTimes(local.localOnly.args)
   const description = holdsTimes ? { ...identity.description, usesTimestamp: true } : identity.description
-  const timed = compileIdentity(exactHeader(description, compile.job), { env: call.env })
+  const searched = tree?.searched ?? (await components.treePacker.searchPathOf(compile.job))
+  const timed = compileIdentity(exactHeader(description, compile.job, searched), { env: call.env })
   const source = { path: absolutePath(call.hello.cwd, local.localOnly.source), language: local.localOnly.language }
   const making = (): PrecompiledOrigin => {
     const own = tree?.compileFacts && layoutOf(identity.description, tree.compileFacts)
@@ -139,12 +140,18 @@ export async function planPrecompiledHeader(
 }
 
 /** Adds what changes a precompiled header's bytes, but not the objects that are compiled with it, nor their keys. */
-function exactHeader(description: ActionDescription, job: TreeJob): ActionDescription {
+function exactHeader(
+  description: ActionDescription,
+  job: TreeJob,
+  searched: PackedTree['searched'],
+): ActionDescription {
   if (!recordsTerminal(job.invocation, job.toolchain)) return description
   // A chained header records the size of the one that it starts from.
   const chained = description.tree.files.flatMap(({ madeBy, digest }) => (madeBy ? [digest] : []))
   // Up to 0.7.0, a header from a terminal was stored under the key for a pipe.
-  return { ...description, facts: [...(description.facts ?? []), ...terminalFacts(job), ...chained], revision: 3 }
+  const facts = [...(description.facts ?? []), ...terminalFacts(job), ...chained]
+  // It also lists the directories that do not exist, and their names include gcc's version.
+  return { ...description, facts: [...facts, ...(searched?.looked ?? [])], revision: 3 }
 }
 
 /** What all local-only plans have in common. */
