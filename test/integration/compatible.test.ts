@@ -86,6 +86,12 @@ suite('a worker that has another build of the same clang version', { skip }, () 
     rmSync(cwd, { recursive: true, force: true })
   })
 
+  test('gets no source from which the assembler reads a file', async () => {
+    writeFileSync(join(cwd, 'embeds.c'), `__asm__(".INCBIN \\"${join(cwd, 'a.h')}\\"");\nint embeds;\n`)
+    const { job } = await compile(REMOTELY, 'embeds.c')
+    assert.equal(job.reason, 'no-toolchain')
+  })
+
   test('gets the guesses of a serial build', async () => {
     const folder = join(cwd, 'serial')
     mkdirSync(folder)

@@ -62,6 +62,9 @@ export const SOURCE_ROWS = oracleTable(`
   the day, defined                     | gcc | -Wno-builtin-macro-redefined -D__DATE__="d" -D__TIME__="t" -c dated.c | tree | tells-time
   the day, defined                     | clang | -Wno-builtin-macro-redefined -D__DATE__="d" -D__TIME__="t" -c dated.c | tree | tells-time
   bytes for the assembler              | gcc clang | -c binary.c | tree | assembler-input
+  assembler bytes, in capitals         | gcc clang | -c capitals.c | tree | assembler-input
+  assembler bytes, in two strings      | gcc clang | -c itself.c | assembler-input
+  a source for the assembler           | gcc clang | -c assembles.c | tree | assembler-input
   strings of other letters             | gcc clang | -c umläut.c | tree
   strings that are no UTF-8            | gcc | -c latin.c | tree
   strings that are no UTF-8            | clang | -c latin.c | tree | remote-printed

@@ -7,7 +7,6 @@ import { withKnownPlatforms } from './availability.ts'
 export function compatibleText(output: Uint8Array, triple: string): ShippableText {
   const bytes = withAvailability(asBuffer(output), triple)
   if (bytes === undefined) return { kind: 'local', reason: 'text-unfit' }
-  if (bytes.includes('.incbin')) return { kind: 'local', reason: 'assembler-input' }
   const pragmas = pragmaLines(output)
   if (pragmas.some((line) => line.startsWith('pragma clang module'))) return { kind: 'local', reason: 'modules' }
   if (!pragmas.some((line) => MACRO_PRAGMA.test(line))) return { kind: 'text', bytes }

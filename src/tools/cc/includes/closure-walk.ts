@@ -77,6 +77,7 @@ export class ClosureWalk {
   #cause: string | undefined
   #blocked: FileEntry | undefined
   #embeds = false
+  #assemblesFiles = false
   #followsLinks = false
   #pending: Promise<unknown> | undefined
   readonly #uses = { usesDate: false, usesTime: false, usesTimestamp: false, usesModules: false }
@@ -170,6 +171,7 @@ export class ClosureWalk {
       absoluteLookups: [...this.#absoluteLookups].sort(),
       isRevised: this.#embeds || this.#followsLinks || this.#includers?.hasSearched === true,
       embeds: this.#embeds,
+      assemblesFiles: this.#assemblesFiles,
       unresolved: this.#unresolved,
       cause: this.#cause,
       ...this.#precompiled.done(),
@@ -321,10 +323,20 @@ export class ClosureWalk {
     const { request, nodes, present } = resolution
     if (nodes.length + present.length === 0) this.#frameworks.missed(request)
     if (hiddenBy !== undefined && this.#includers && request.start === 'quote') this.#includers.missed(request)
-    if (resolution.isAmbiguous) this.giveUp('unspeakable-name', request.name)
+    if (resolution.isAmbiguous) this.#takeWithSlashes(resolution)
+    if (request.start === 'assembler') this.#assemblesFiles = true
     if (resolution.assembled) this.includesAssembly = true
     this.#blocked ??= resolution.blocked
     if (resolution.blocked !== undefined) this.giveUp('unreadable', resolution.blocked.path)
+  }
+
+  /** A name that exists as it is written would be misspelled in clang's list of inputs. */
+  #takeWithSlashes({ includer, request, nodes, present }: Resolution): void {
+    if (nodes.length + present.length > 0) this.giveUp('unspeakable-name', request.name)
+    const slashed = { ...request, name: request.name.replaceAll('\\', '/') }
+    const resolution = this.#graph.resolve(includer, slashed, this.#request.pass)
+    this.#take(resolution)
+    this.#noteAbsolute(resolution)
   }
 
   #searchSkipped(name: RelativeName): void {

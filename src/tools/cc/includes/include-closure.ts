@@ -94,6 +94,8 @@ export interface IncludeClosure {
   readonly isRevised: boolean
   /** Whether a file has `#embed "x"`, for which clang looks beside that file's real path. */
   readonly embeds: boolean
+  /** Whether the assembler may look for a file. */
+  readonly assemblesFiles: boolean
   readonly unresolved: UnresolvedReason | undefined
   /** The file or option that left the closure unresolved. */
   readonly cause: string | undefined

@@ -33,6 +33,7 @@ export interface IncludeNode {
 
 /** The result of searching for one name from one starting point, including the failed lookups. */
 export interface Resolution {
+  readonly includer: Includer
   readonly request: IncludeRequest
   readonly absent: readonly FileEntry[]
   /** What exists under the name's first component but lacks the rest. It need not be a directory. */
@@ -82,7 +83,6 @@ interface Node extends IncludeNode {
 }
 
 interface Search extends Resolution {
-  readonly includer: Includer
   entered: readonly FileEntry[]
   absent: readonly FileEntry[]
   nodes: readonly Node[]

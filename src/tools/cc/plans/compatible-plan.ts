@@ -31,6 +31,8 @@ type CompilePlan = Planned & {
   readonly invocation: CompileInvocation
   readonly remote: RemotePlan
   readonly caching: ResultCheck
+  /** Whether the assembler may read a file, which a worker would take from its own disk. */
+  readonly mayAssembleFiles: boolean
 }
 
 /** Extends the plan of a compile to the compatible compilers that have qualified, if the call allows them. */
@@ -45,7 +47,7 @@ export async function withCompatible(
   const { invocation, action } = plan
   compatible?.compilers.noteUse(toolchain, options.build)
   if (compatible === undefined || !allowsCompatible(components, call)) return plan
-  if (!canRunCompiler(call) || hasOtherView(components, call)) return plan
+  if (!canRunCompiler(call) || hasOtherView(components, call) || plan.mayAssembleFiles) return plan
   const needs = compileNeeds(invocation)
   if (needs === undefined || privacy.ofJob({ call, action }) !== undefined) return plan
 

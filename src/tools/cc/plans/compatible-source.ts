@@ -1,5 +1,6 @@
 import { preprocessedFiles } from '../../../action/line-markers.ts'
 import type { LocalReason } from '../../../action/local-reason.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
 import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { Action, DiagnosticsReader } from '../../../contract/action.ts'
 import type { Call } from '../../../execution/calls/call.ts'
@@ -10,6 +11,7 @@ import { reportsTimeMacro, TIME_WARNING } from '../calls/time-macros.ts'
 import { preprocessArgs, syntaxCheckArgs, textPath } from '../compatible/commands.ts'
 import { compatibleText } from '../compatible/compatible-text.ts'
 import type { CcComponents } from '../components.ts'
+import { assemblerInputsInC } from '../preprocessed/assembler-inputs.ts'
 import { runCompiler, runPreprocessor } from './local-preprocessor.ts'
 import type { PreprocessorInit, PreprocessorRun } from './preprocessor-run.ts'
 import type { ResultCheck } from './result-check.ts'
@@ -52,6 +54,8 @@ export async function expandSource(
   check.noteText(preprocessedFiles(child.stdout))
   const reason = privacy.ofFilesRead(call, [invocation.source, ...preprocessedFiles(child.stdout)], tree)
   if (reason !== undefined) return reason
+  const assembled = tree === undefined && assemblerInputsInC(asBuffer(child.stdout).toString('latin1'))
+  if (assembled && ('unclearAt' in assembled || assembled.inputs.length > 0)) return 'assembler-input'
   const text = compatibleText(child.stdout, triple)
   if (text.kind === 'local') return text.reason
   const shipment = await textShipment(textPath(invocation), text.bytes)

@@ -127,6 +127,7 @@ export async function planCompile(
     ...plan,
     caching: compile.check,
     invocation,
+    mayAssembleFiles: compile.textObjection === 'assembler-input',
     shared() {
       const searched = tree && scanned.identity && searchedByPlainTree(tree)
       const isShared = searched !== undefined && mayBelongToSet(components, call, compile.job)
@@ -207,7 +208,7 @@ function remotePlan(
       if (text === undefined) {
         const begun = clock.now()
         compile.check.watchInputs()
-        text = await preprocess(components, call, job, knownOutputs)
+        text = await preprocess(components, call, { ...job, hasUnknownInputs: compile.hasUnknownInputs }, knownOutputs)
         call.times.preprocessMs = clock.now() - begun
       }
       if (typeof text === 'string') return text

@@ -43,7 +43,7 @@ export class ParsedCompile {
   noTree: NoTree | undefined
   /** Why the last action has no identity. */
   uncached: Uncached | undefined
-  /** Why it must not be sent as preprocessed source, as far as the preprocessor's run for its key has shown. */
+  /** Why it must not be sent as preprocessed source, as far as its tree or the preprocessor's run for its key has shown. */
   textObjection: LocalReason | undefined
   tree: PackedTree | undefined
   /** The last action's key, and the paths that it was made from. */
@@ -89,7 +89,13 @@ export class ParsedCompile {
     const isHidden =
       tree !== undefined && hasOtherView(this.#components, call) && !(await seesTheSame(this.#components, call, tree))
     this.tree = isHidden ? undefined : tree
+    if (tree?.assemblesFiles) this.textObjection = 'assembler-input'
     return this.tree
+  }
+
+  /** Whether neither a tree nor a key shows if the assembler reads files. */
+  get hasUnknownInputs(): boolean {
+    return this.tree === undefined && this.keyed === undefined
   }
 
   get sourcePath(): string {

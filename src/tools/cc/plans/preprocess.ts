@@ -10,7 +10,7 @@ import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
 import { isExact, preprocessCommand, textObjection } from '../preprocessed/preprocess.ts'
 import { sdkFolder, sdkIn } from '../preprocessed/sdk.ts'
-import { type ShippableText, shippableText } from '../preprocessed/shippable-text.ts'
+import { type ShippableText, shippableText, type TextOrigin } from '../preprocessed/shippable-text.ts'
 import { remoteArguments } from '../preprocessed/text-arguments.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { canRunCompiler, runPreprocessor } from './local-preprocessor.ts'
@@ -25,11 +25,13 @@ export interface Preprocessed extends Packed, Pick<PreprocessorRun, 'unwritten'>
   readonly outputsWith?: ((object: Content) => ReadonlyMap<string, Content>) | undefined
 }
 
+type TextJob = TreeJob & Pick<TextOrigin, 'hasUnknownInputs'>
+
 /** Preprocesses a source locally, for peers that take no input tree. `outputs` are those that the cache knows the call by. */
 export async function preprocess(
   components: CcComponents,
   call: Call,
-  job: TreeJob,
+  job: TextJob,
   outputs: readonly string[] = [],
   platform: NodeJS.Platform = process.platform,
 ): Promise<Preprocessed | LocalReason> {
@@ -82,7 +84,7 @@ async function msvcVersionArgs(
 async function preprocessed(
   components: CcComponents,
   call: Call,
-  { invocation, toolchain }: TreeJob,
+  { invocation, toolchain, hasUnknownInputs }: TextJob,
   others: readonly string[],
 ): Promise<
   (Omit<PreprocessorRun, 'child'> & { readonly text: ShippableText; readonly marked: readonly string[] }) | LocalReason
@@ -96,7 +98,7 @@ async function preprocessed(
   const checked = (bytes: Uint8Array): ShippableText => {
     const reason = privacy.ofFilesRead(call, [invocation.source, ...preprocessedFiles(bytes)])
     return reason === undefined
-      ? shippableText(invocation, bytes, { version, llvmMajor: llvmMajorOf(toolchain), read })
+      ? shippableText(invocation, bytes, { version, llvmMajor: llvmMajorOf(toolchain), read, hasUnknownInputs })
       : { kind: 'local', reason }
   }
   if (preprocessCommand(invocation) === undefined) {

@@ -78,7 +78,6 @@ export async function preprocessedKey(
     const spaced = [source, ...listed].find((name) => included.has(name) && inputs.scan(name)?.hasUnicodeSpace)
     if (spaced !== undefined) return { reason: 'unicode-space', cause: spaced }
   }
-  const preprocessorFiles = inputs.files().length
   const assembled = isAssembly(language) ? assemblerInputsInAssembly(text) : assemblerInputsInC(text)
   const unclear =
     'unclearAt' in assembled
@@ -97,7 +96,7 @@ export async function preprocessedKey(
   ]
   const command = { toolchain: toolchain.id, compiler, cwd, env: shippedEnv, ...treeArguments(invocation) }
   const tree = { files: inputs.files(), links: [], folders: [] }
-  const assemblesFiles = tree.files.length > preprocessorFiles
+  const assemblesFiles = 'inputs' in assembled && assembled.inputs.length > 0
   return { description: { ...command, tree, preprocessed, facts }, inputs: inputs.paths(), assemblesFiles }
 }
 

@@ -52,6 +52,8 @@ export interface PackedTree extends Packed {
   readonly pathStates: () => readonly PathState[]
   /** False if a peer would write its own time or time zone into the object. */
   readonly distributable: boolean
+  /** Whether the assembler may look for a file, which preprocessed source would not bring along. */
+  readonly assemblesFiles?: boolean | undefined
   /** One of its files that no worker takes. The tree then serves only as a key. */
   readonly guardedFile?: string
   /** What decides whether its directories may move. */
@@ -199,6 +201,7 @@ export class TreePacker {
       inputs: built.inputs,
       pathStates: built.pathStates,
       distributable,
+      assemblesFiles: built.assemblesFiles,
     }
   }
 

@@ -21,11 +21,6 @@ export function assemblerInputsInC(text: string): AssemblerInputs {
   return { inputs }
 }
 
-/** A quick test for a directive that is spelled out. The scanner, or else the preprocessed key, finds the others. */
-export function namesAssemblerInput(text: string): boolean {
-  return /\.inc(?:bin\b|lude\s*\\")/i.test(text)
-}
-
 /** The same for assembly. The macros that the preprocessor lists in its output do not count. */
 export function assemblerInputsInAssembly(text: string): AssemblerInputs {
   return directivesIn(

@@ -4,7 +4,6 @@ import { majorVersion } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { hasPreprocessedSource } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
-import { namesAssemblerInput } from './assembler-inputs.ts'
 import { hiddenFromText } from './hidden-from-text.ts'
 import { hidesWarnings } from './hidden-warnings.ts'
 import { type ReadIncluded, withKeptPragmas } from './kept-pragmas.ts'
@@ -25,6 +24,8 @@ export interface TextOrigin {
   readonly llvmMajor?: number | undefined
   /** Reads an included file by the name in its line marker. */
   readonly read: ReadIncluded
+  /** Set if neither the scanner nor the preprocessed key has looked for the assembler's inputs. */
+  readonly hasUnknownInputs?: boolean | undefined
 }
 
 /**
@@ -34,11 +35,12 @@ export interface TextOrigin {
 export function shippableText(
   invocation: CompileInvocation,
   output: Uint8Array,
-  { version, llvmMajor = majorVersion({ version }), read }: TextOrigin,
+  { version, llvmMajor = majorVersion({ version }), read, hasUnknownInputs }: TextOrigin,
 ): ShippableText {
   const bytes = asWritten(asBuffer(output))
   const source = bytes.toString('latin1')
-  if (namesAssemblerInput(source)) return local('assembler-input')
+  if (hasUnknownInputs && [source, ...definitions(invocation)].some((text) => MAY_ASSEMBLE_FILE.test(text)))
+    return local('assembler-input')
   // A compile that names a precompiled header needs an input tree, and does not get here.
   const hidden = hiddenFromText(invocation, { text: source, isUnexpanded: true, precompiled: [] })
   if (hidden !== undefined) return local(hidden.reason === 'option-pragma' ? 'text-unfit' : hidden.reason)
@@ -113,6 +115,9 @@ function local(reason: LocalReason): ShippableText {
 function definitions({ options }: CompileInvocation): readonly string[] {
   return options.filter(({ stage }) => stage === 'macro').flatMap(({ args }) => args)
 }
+
+/** The beginning of `.incbin` or `.include`, or a dot that another string or a macro of C or the assembler continues. */
+const MAY_ASSEMBLE_FILE = /\.inc|incbin|\.(?:in?)?(?:\\\\\w|"\s*["#])/i
 
 /** On a worker, these would expand using the worker's clock, time zone and file modification time. */
 const CLOCK_MACRO = /__(?:TIME|DATE|TIMESTAMP)__/

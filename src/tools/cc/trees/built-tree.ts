@@ -17,6 +17,7 @@ export interface FitTree extends FileNaming, TreeAccessors {
   /** For a call that also links, the options that the driver gives the linker. */
   readonly linkerSettings?: string | undefined
   readonly absoluteLookups?: IncludeClosure['absoluteLookups']
+  readonly assemblesFiles?: IncludeClosure['assemblesFiles']
   /** Whether 0.6.0 and earlier may have stored a stale result for the same tree, which its key must not match. */
   readonly isRevised?: boolean
   /** Whether `__DATE__`, `__TIME__` or `__TIMESTAMP__` may be used. */

@@ -54,10 +54,10 @@ export function treeAccessors(disk: Pick<Reads, 'read'>, init: TreeAccessorsInit
 
 /** What a tree keeps of its closure's findings. */
 export function usesOf(closure: IncludeClosure) {
-  const { usesDate, usesTime, usesTimestamp, absoluteLookups } = closure
+  const { usesDate, usesTime, usesTimestamp, absoluteLookups, assemblesFiles } = closure
   const { namesFiles, namesFunctions, marksSystem, includesByPath, linePaths, computesLinePath } = closure
   const naming = { namesFiles, namesFunctions, marksSystem, includesByPath, linePaths, computesLinePath }
-  return { usesDate, usesTime, usesTimestamp, absoluteLookups, ...naming }
+  return { usesDate, usesTime, usesTimestamp, absoluteLookups, assemblesFiles, ...naming }
 }
 
 function isEqual(a: readonly FileEntry[], b: readonly FileEntry[]): boolean {

@@ -127,7 +127,6 @@ test('text stays local if a pragma may name a macro', () => {
   assert.equal(fate('#pragma pack(push, 4)\n#pragma pack(pop)\n'), '#pragma pack(push, 4)\n#pragma pack(pop)\n')
   assert.equal(fate('#pragma pack(push,_CRT_PACKING)\n'), '#pragma pack(push,8)\n')
   assert.equal(fate('#pragma pack(push, ALIGNMENT)\n'), 'text-unfit')
-  assert.equal(fate('asm(".incbin \\"x\\"");\n'), 'assembler-input')
 })
 
 test('an object is doubtful if its compiler ignored something', () => {

@@ -45,9 +45,10 @@ test('a header that is tested for and then included through a macro has its own 
   assert.equal(await inputs(bench), '/ws/src/board.h /ws/src/pins.h')
 })
 
-test('a backslash in a name leaves no tree with clang, which may take it for a slash', async () => {
-  const files = { '/ws/src/a.c': '#include "sub\\x.h"\n', '/ws/src/sub/x.h': '' }
-  assert.equal(await inputs(benchOf('clang', files)), 'unspeakable-name: sub\\x.h')
+test('clang may take a backslash in a name for a slash', async () => {
+  const files = { '/ws/src/a.c': '#include "sub\\x.h"\n#include <absent\\y.h>\n', '/ws/src/sub/x.h': '' }
+  assert.equal(await inputs(benchOf('clang', files)), '/ws/src/sub/x.h')
+  assert.equal(await inputs(benchOf('clang', { ...files, '/ws/src/sub\\x.h': '' })), 'unspeakable-name: sub\\x.h')
   assert.equal(await inputs(benchOf('gcc', files)), '')
 })
 

@@ -170,11 +170,13 @@ int x;
     assert.match(String(sent('gcc -c a.c', `${GCC_TEXT}int n = __COUNTER__;`)), /__COUNTER__/)
   })
 
-  test('never what the assembler would include', () => {
-    const text = '__asm__(".INCBIN \\"data.bin\\"");'
-    for (const line of ['gcc -c a.c', 'clang -c a.c', 'gcc -c a.i']) {
-      assert.deepEqual(sent(line, text), { kind: 'local', reason: 'assembler-input' })
-    }
+  test('never what the assembler may include, even if nothing has scanned it', () => {
+    const origin = { version: 'clang 19', read, hasUnknownInputs: true }
+    for (const text of ['asm(".INCBIN \\"a\\"");', 'asm(".i" "nclude \\"a\\"");', '#define READ(how) asm("." #how)'])
+      for (const line of ['clang -c a.c', 'gcc -c a.i']) {
+        const result = shippableText(compileOf(line), Buffer.from(text), origin)
+        assert.deepEqual(result, { kind: 'local', reason: 'assembler-input' }, text)
+      }
   })
 
   test('never what took a precompiled header', () => {
