@@ -27,7 +27,7 @@ test('a query never runs a program that has taken the place of a compiler’s sy
   const components = { clock: systemClock, lightSlots: new Slots(1), runInNode: spawners.run, toolchains: { byDriver } }
   const invocation = { family: 'gcc', options: [], language: 'c', source: 'a.c' }
   const compile = { call: { hello: { compiler, cwd, env: [] } }, invocation, toolchain }
-  const query = () => queryPreprocessor(components as never, compile as never, ['-M'], t.signal)
+  const query = () => queryPreprocessor(components as never, compile as never, ['-M', '-x', 'c', 'a.c'], t.signal)
   assert.equal(`${(await query())?.stdout}`, '-M -x c a.c\n')
   assert.equal(await query(), undefined)
 })

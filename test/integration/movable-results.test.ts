@@ -100,7 +100,7 @@ test('shared debug information may name another folder, but nothing else in an o
   const plain = await brought('int f(void) { return 1; }\n')
   assert.deepEqual(plain && told(plain.result), plain && told(plain.made))
   assert.ok(plain)
-  assert.equal(await brought('#include <assert.h>\nint f(int x) { assert(x); return 1; }\n'), undefined)
+  assert.equal(await brought(`const char *path = "${from}/src/main.c";\n`), undefined)
 })
 
 const NAMES = ['b', 'a b c d e', 'café à 日本', `${'long/'.repeat(9)}tree`]

@@ -96,6 +96,10 @@ export const MISS_ROWS: readonly Row[] = [
     setUp: `echo > data; ${line('__asm__(".macro add name\\n.incbin \\"\\\\name\\"\\n.endm\\nadd data");')}`,
     follow: `sed -i /macro/d a.c; ${line('__asm__(".incbin \\"data\\"");')}`,
   }),
+  cached('uncached/unicode-space', 'hgbuild clang -w -c a.c', undefined, {
+    setUp: `printf 'int\\302\\240spaced;\\n' >> a.c`,
+    follow: `sed -i 's/int.*spaced/int spaced/' a.c`,
+  }),
   cached('uncached/option-pragma', GCC, `${GCC} -O2`, {
     setUp: `${line('#pragma GCC optimize "O2"')}; ${COMPUTED}`,
     follow: 'sed -i /pragma/d a.c',

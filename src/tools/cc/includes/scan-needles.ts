@@ -1,14 +1,14 @@
 import { scanFirstPieces } from './pasted-names.ts'
 import { scanAssembly } from './scan-assembly.ts'
 import { scanBuiltinMacro, scanBuiltinPastes } from './scan-builtin-macros.ts'
-import { scanPastedProbes, scanProbe } from './scan-probe.ts'
+import { scanProbe } from './scan-probe.ts'
 import { isWord } from './source-text.ts'
 import type { TextScanner } from './text-scanner.ts'
 import { hasUnicodeSpace } from './unicode-spaces.ts'
 
 /** Macros, operators, pragmas and assembler directives that may occur anywhere in a file. One pass finds them all. */
 const NEEDLE =
-  /__has_(?:include|embed)|\.[iI][nN][cC](?:[bB][iI][nN]|[lL][uU][dD][eE]|["\\&])|\.\\\\|\."[ \t]*#|__(?:DA|TI|FI)|(?:DATE|TIME|STAMP|FILE)__|__builtin_(?:FILE|source)|source_location|__PRETTY_F|_FUNCSIG|__assert|assert(?:_perror)?(?=\s*[(),/])|__func__|_FUNCTION|undef[ \t]+NDEBUG|-Wdate-time|system_header|import[ \t"<:/]|module[ \t;:/]|include_alias\b|pch_preprocess\b|(?:GCC|clang)[ \t]+dependency[ \t]*\\?["<]/g
+  /__has(?:_include|_embed|(?:_[a-z]{0,6})?\s*(?:##|%:%:|[,)]))|\.[iI][nN][cC](?:[bB][iI][nN]|[lL][uU][dD][eE]|["\\&])|\.\\\\|\."[ \t]*#|__(?:DA|TI|FI)|(?:DATE|TIME|STAMP|FILE)__|__builtin_(?:FILE|source)|source_location|__PRETTY_F|_FUNCSIG|__assert|assert(?:_perror)?(?=\s*[(),/])|__func__|_FUNCTION|undef[ \t]+NDEBUG|-Wdate-time|system_header|import[ \t"<:/]|module[ \t;:/]|include_alias\b|pch_preprocess\b|(?:GCC|clang)[ \t]+dependency[ \t]*\\?["<]/g
 
 type NeedleScanner = (scanner: TextScanner, at: number) => void
 
@@ -57,7 +57,6 @@ export function scanNeedles(scanner: TextScanner): void {
   }
   scanBuiltinPastes(scanner)
   scanFirstPieces(scanner)
-  scanPastedProbes(scanner)
   scanner.findings.hasUnicodeSpace ||= hasUnicodeSpace(scanner)
 }
 

@@ -29,7 +29,9 @@ export function scanProbe(scanner: TextScanner, at: number): void {
   if (isWord(text.charCodeAt(at - 1))) return
   let end = at
   while (end - at <= LONGEST_LENGTH && isWord(text.charCodeAt(end))) end += 1
-  const kind = PROBES[text.slice(at, end)]
+  const word = text.slice(at, end)
+  const kind = PROBES[word]
+  if (kind === undefined && Object.keys(PROBES).some((name) => name.startsWith(word))) scanBeginning(scanner, at)
   if (kind === undefined) return
   const before = scanner.lineBefore(at)
   if (before !== undefined && ONLY_NAMED.test(before)) return
@@ -54,21 +56,16 @@ export function scanProbe(scanner: TextScanner, at: number): void {
   else if (mayBeDefinition(before) || CONDITION.test(before ?? '')) findings.opaque ??= 'computed-probe'
 }
 
-/**
- * Parts of an operator's name that `##` or a macro's argument list may join. libstdc++ pastes the name of a `struct` from
- * `__has_`, which no condition can hold.
- */
-const PIECE =
-  /(?<!struct )\b__has(?:_(?:[ie][a-z]{0,5})?)?\s*(?:##|%:%:|[,)])|(?:##|%:%:|[,(])\s*_?has_(?:include|embed)(?:_next)?\b|(?:##|%:%:)\s*_(?:include|embed)\b/g
 /** A header's name as an argument in a condition. Only a test for a header can use that, however its name is made. */
 const ARGUMENT = /[(,][ \t]*(?:<([\w./+-]+)>|"(\w[\w./+-]*|\.[\w./+-]+)")[ \t]*(?=[,)])/g
 const CONDITION_MAX_LENGTH = 8192
 
-/** Gives up if macros may paste `__has_include` together. */
-export function scanPastedProbes(scanner: TextScanner): void {
-  if (!scanner.text.includes('has') && !scanner.text.includes('_embed')) return
-  for (const { index } of scanner.text.matchAll(PIECE))
-    if (!scanner.isInert(index)) scanner.findings.opaque ??= 'computed-probe'
+/**
+ * Gives up at `__has_ ## x` and the like. `mayPasteProbe` finds more, but only in a project's own files. libstdc++ pastes the
+ * name of a `struct` in this way, which no condition can hold.
+ */
+function scanBeginning(scanner: TextScanner, at: number): void {
+  if (!scanner.text.endsWith('struct ', at) && !scanner.isInert(at)) scanner.findings.opaque ??= 'computed-probe'
 }
 
 /** Scans the expression of an `#if` or `#elif`, which begins at `at`. */

@@ -17,8 +17,12 @@ const SPACE = new RegExp(
   'g',
 )
 
+/** `includes` rules these out many times faster than that expression. */
+const BEGINNINGS = ['\xc2', '\xe1', '\xe2', '\xe3', '\\u', '\\U', '\\N']
+
 /** Whether a text has one outside its comments and literals. */
 export function hasUnicodeSpace(scanner: TextScanner): boolean {
+  if (!BEGINNINGS.some((beginning) => scanner.text.includes(beginning))) return false
   for (const { index } of scanner.text.matchAll(SPACE)) if (!scanner.isInert(index)) return true
   return false
 }

@@ -308,3 +308,34 @@ describe('pragmas that read or rename files are unresolvable', () => {
     assert.equal(scanOf('int include_aliases, has_include_alias, pch_preprocessed;\n').opaque, undefined)
   })
 })
+
+describe('names that macros paste together', () => {
+  test('the beginning of `__has_include` makes the scanner give up, unless it begins the name of a struct', () => {
+    for (const body of ['__has_##what(x)', 'CAT(__has, _include)(x)', '__has_inc ## lude(x)'])
+      assert.equal(scanOf(`#define HAS(what, x) ${body}\n`).opaque, 'computed-probe', body)
+    assert.equal(
+      scanOf('#define TRAIT(name) struct __has_##name {}\nint f(int __hash, int __has_more);\n').opaque,
+      undefined,
+    )
+  })
+
+  test('a header’s name in a condition is looked up, whichever macro takes it', () => {
+    assert.deepEqual(asked('#if TEST(a, <b/c.h>) && OTHER("d.h") && __has_warning("-Wall") && f(1 < 2, 3 > 2)\n'), [
+      '"d.h"?',
+      '<b/c.h>?',
+    ])
+  })
+
+  test('the words of a name that a macro tests for may be macros', () => {
+    assert.deepEqual(scanOf('#define HAS_X __has_include(<x/y.h>)\n').computed, [
+      { purpose: 'presence', directive: 'include', macro: 'x/y.h', form: 'words' },
+    ])
+  })
+})
+
+test('a Unicode space is noticed in code, but not in comments and strings', () => {
+  for (const space of ['\u00a0', '\u3000', '\\u00A0', '\\U00002003', '\\u{a0}', '\\N{NO-BREAK SPACE}']) {
+    assert.equal(scanOf(`#include${space}"a.h"\n`).hasUnicodeSpace, true, space)
+    assert.equal(scanOf(`/*${space}*/ char *s = "${space}"; int caf\u00e9;\n`).hasUnicodeSpace, false, space)
+  }
+})
