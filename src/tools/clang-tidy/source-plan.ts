@@ -1,7 +1,9 @@
-import { isAbsolute, relative, resolve } from 'node:path'
+import { basename, isAbsolute, join, relative, resolve } from 'node:path'
 import type { LocalReason } from '../../action/local-reason.ts'
+import { asBuffer } from '../../base/data/bytes.ts'
 import { bytesOf } from '../../base/data/content.ts'
 import { isSameStat } from '../../base/files/sync-files.ts'
+import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
 import { absolutePath, STDOUT_NAME } from '../../base/paths/file-name.ts'
 import { subjectOf } from '../../base/programs/tool-names.ts'
 import { whyNotStored } from '../../cache/cacheable.ts'
@@ -17,6 +19,7 @@ import type { Toolchain } from '../../toolchain/toolchain.ts'
 import { shippedWithoutLocale } from '../cc/calls/environment.ts'
 import { actionKey } from '../cc/keys/action-key.ts'
 import { identityOf } from '../cc/keys/identity.ts'
+import { filesOfRule, firstUnknown } from '../cc/plans/reported-inputs.ts'
 import { actionOf, type PackedTree } from '../cc/plans/tree-packer.ts'
 import { refusedByWorkers } from '../cc/plans/worker-limits.ts'
 import { pathsAbove } from '../cc/trees/frontend.ts'
@@ -165,7 +168,9 @@ function remotePlan(components: TidyComponents, toolchain: Toolchain, tree: Pack
   }
 }
 
-function cachingPlan(components: TidyComponents, call: Call, { key, tree, database }: Scanned): CachingPlan {
+function cachingPlan(components: TidyComponents, call: Call, { key, tree, database, compile }: Scanned): CachingPlan {
+  const { random, temporaryFolder, files, table } = components
+  let listed: readonly string[] = []
   const check = new InputCheck(components, call.began)
   const { cwd, compiler } = call.hello
   const probed = pathsIn(cwd, [compiler, ...(database ? [`${database.folder}/${DATABASE_NAME}`] : [])])
@@ -177,13 +182,30 @@ function cachingPlan(components: TidyComponents, call: Call, { key, tree, databa
   }
   return {
     watchInputs: () => check.watch(joinPaths(tree.inputs(), { probed })),
+    async runLocally(request, launcher) {
+      const path = join(temporaryFolder, `hg-${random.hex(8)}.d`)
+      if (path.includes(',')) return launcher.run(request)
+      launcher.temporary(path)
+      // clang-tidy drops all options that begin with `-M`.
+      const child = await launcher.run({
+        ...request,
+        argv: request.argv.toSpliced(1, 0, `--extra-arg=-Wp,-MD,${path}`),
+      })
+      if (child !== undefined && asBuffer(child.stdout).includes(basename(path))) return launcher.run(request)
+      listed = filesOfRule(files.read(path, PRINTED_MAX_BYTES))
+      return child
+    },
     async objection({ result, readFrom }, ended) {
       const report = decodeReport(bytesOf(result.outputs.get(STDOUT_NAME)))
       if (readFrom === undefined || report === undefined || !isRepeatable(report)) return UNPROVEN
       const run = { clock: tree.clocks, exitCode: 0, stdoutBytes: 0, began: call.began, ended }
       const reason = whyNotStored(run)
       if (reason !== undefined) return { reason }
-      return readFrom === 'copies' || (await isUnchanged()) ? undefined : { reason: 'changed' }
+      if (readFrom === 'copies') return undefined // A worker has no other files than the tree's.
+      if (!(await isUnchanged())) return { reason: 'changed' }
+      if (listed.length === 0) return UNPROVEN
+      const cause = firstUnknown(table, compile.cwd, listed, tree.inputs().files)
+      return cause === undefined ? undefined : { reason: 'unlisted-input', cause }
     },
   }
 }

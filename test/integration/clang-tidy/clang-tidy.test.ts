@@ -224,11 +224,14 @@ for (const tidy of VERSIONS) {
       assert.ok(stdout.includes('\x1b['))
     })
 
-    test('a compile error is reported by the local clang-tidy, and then cached', async () => {
+    test('a compile error is reported by the local clang-tidy, and cached unless a header is missing', async () => {
       const cwd = newProject()
       const broken = `${tidy} -p build src/broken.cpp 2>&1`
       const env = { HG_REMOTE: 'off' }
       assert.equal((await expectAlike(cwd, broken, ['remote-off'], env)).exitCode, 1)
+      await expectAlike(cwd, broken, ['remote-off'], env)
+      writeFile(cwd, 'src/absent.h', '#error not yet\n')
+      await expectAlike(cwd, broken, ['remote-off'], env)
       await expectAlike(cwd, broken, ['cache'], env)
       await expectAlike(cwd, `${broken} src/clean.cpp`, ['cache', 'remote-off', 'several-sources'], env)
       writeFile(cwd, 'src/absent.h', '')

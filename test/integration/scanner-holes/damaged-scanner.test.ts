@@ -73,6 +73,16 @@ for (const way of ['alone', 'trees', 'text'] as const) {
       }
     }
 
+    if (way !== 'text')
+      test('serves no stale report of clang-tidy', async () => {
+        const project = new Project(folder, nodes, bin)
+        project.write({ 'a.c': '#include "lost.h"\nint f(int n) { return n / N; }\n' })
+        for (const divisor of [1, 0]) {
+          project.write({ 'lost.h': `#define N ${divisor}\n` })
+          await project.compare('clang-tidy --checks=clang-analyzer-core.DivideZero a.c --')
+        }
+      })
+
     if (way === 'alone')
       test('serves no stale configure test, whether it passes or fails', async () => {
         const project = new Project(folder, nodes, bin)
