@@ -31,8 +31,6 @@ const ORIGIN = map({
   epoch: count,
   /** Whether it is to replace all earlier results of its key. */
   replaces: flag,
-  /** Set for a worker's result since 0.10.0. Earlier ones may lack warnings, or hold a file of the worker. */
-  isChecked: ifValid(flag),
   /** The result's signature does not cover the origin, so that has its own. */
   signature: ifValid(isSignature),
 })

@@ -222,7 +222,7 @@ export class ResultRules {
   allowsProducer(key: ActionKey, result: ActionResult): boolean {
     const { producer: signer, origin } = result
     const only = this.#onlyProducer
-    if (this.withholds(key, result) || (origin !== undefined && origin.id !== signer && !origin.isChecked)) return false
+    if (this.withholds(key, result)) return false
     if (only !== undefined) return signer === only && (origin?.id === only || (!origin && isEntry(key, result)))
     if (this.#producers.size === 0) return true
     const isValidFrom = (id: string) => epochOf(result) >= (this.#producers.get(id) ?? 0)

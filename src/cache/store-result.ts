@@ -46,8 +46,7 @@ export function producerOf(
 function originOf(components: StoreResultComponents, made: CompileResult): Origin | undefined {
   const producer = producerOf(components, made)
   const epoch = made.wasCached ? 0 : components.rules.epoch
-  const ofWorker = producer?.id !== components.producer.id && { isChecked: true }
-  return producer && { id: producer.id, name: producer.name, epoch, replaces: made.replaces === true, ...ofWorker }
+  return producer && { id: producer.id, name: producer.name, epoch, replaces: made.replaces === true }
 }
 
 /** Signs a result and writes it to the local store. Resolves to whether the key now has a result. */

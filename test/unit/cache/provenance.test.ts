@@ -24,7 +24,7 @@ import { keyOf } from './actions.ts'
 import { entryOf, fakeSignatures, MemoryStore } from './memory-store.ts'
 
 const KEY = keyOf('main.c')
-const ORIGIN = { id: 'pi', name: 'pi', epoch: 7, replaces: false, isChecked: true }
+const ORIGIN = { id: 'pi', name: 'pi', epoch: 7, replaces: false }
 const SIGNATURES = fakeSignatures('laptop')
 
 async function resultWithOrigin(): Promise<ActionResult> {
@@ -62,17 +62,6 @@ test('a replica cannot change a result that has an origin, or give it one', asyn
   for (const each of [...forged, { ...result, origin: ORIGIN }, { ...result, stderr: Buffer.from('other') }]) {
     assert.equal(await isSigned(SIGNATURES, KEY, each), false)
   }
-})
-
-test('what a worker compiled for an earlier version is refused, because it may have lost warnings', async () => {
-  const { rules } = nodeOf('laptop')
-  const { isChecked: _, ...earlier } = ORIGIN
-  const result = await resultWithOrigin()
-  const origins = [ORIGIN, earlier, { ...earlier, id: 'laptop' }]
-  assert.deepEqual(
-    origins.map((origin) => rules.allows(KEY, { ...result, origin })),
-    [true, false, true],
-  )
 })
 
 test('while any producer is refused, so is a result that names none', async () => {
