@@ -3,7 +3,7 @@ import { suite, test } from 'node:test'
 import { type AgentComponents, serveLauncher } from '../../../../src/agent/agent.ts'
 import { sha256 } from '../../../../src/base/data/digest.ts'
 import { NEIGHBOURS } from '../../../../src/base/limits/speculation-limits.ts'
-import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
+import { NO_PATHS, pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
 import type { Call } from '../../../../src/execution/calls/call.ts'
 import { createExecutor } from '../../../../src/execution/executors/executors.ts'
 import type { EarlierBuilds } from '../../../../src/look-ahead/speculation/earlier-compiles.ts'
@@ -99,15 +99,33 @@ function project({
       request: { toolchain: toolchain.id, args: invocation.args, cwd: FOLDER, env: [], outputs: [invocation.output] },
       shipment: { kind: 'tree', compiler: toolchain.driver, tree, contents: () => new Uint8Array() },
       clocks: { usesDate: false, usesTime: false, usesTimestamp: false },
-      inputs: () => NO_PATHS,
+      inputs: () => (preprocess ? { files: pathsIn(FOLDER, ['common.h']), probed: [] } : NO_PATHS),
       pathStates: () => [],
       distributable: true,
     }
   }
   const treePacker = { ...components.treePacker, pack, mayGoTo: () => preprocess === undefined }
   const printed = () => ({ stdout: Buffer.from(preprocess?.() ?? ''), stderr: new Uint8Array() })
-  const runInNode = async () => ({ ...printed(), exitCode: 0, signal: undefined, overflowed: false, cpuMs: 1 })
-  const agent = { ...components, dispatcher, relativeSpeeds, peers, treePacker, runInNode, ...changes }
+  const listed = (argv: readonly string[]) => argv.includes('-M') && { stdout: Buffer.from('inputs: common.h\n') }
+  const runInNode = async (argv: readonly string[]) => ({
+    ...printed(),
+    ...listed(argv),
+    exitCode: 0,
+    signal: undefined,
+    overflowed: false,
+    cpuMs: 1,
+  })
+  const textFiles = { ...components.files, read: () => preprocess && new Uint8Array() }
+  const agent = {
+    ...components,
+    dispatcher,
+    relativeSpeeds,
+    peers,
+    treePacker,
+    runInNode,
+    files: textFiles,
+    ...changes,
+  }
   const speculator = new Speculator({
     ...{ ...agent, buildFiles, earlierBuilds, cores: 1, freeCores: () => 0, usableMemoryBytes: () => 0 },
     compileInPlace: () => assert.fail('a serial build gets no local guess'),
@@ -406,7 +424,7 @@ suite('a guess', POSIX, () => {
     ['passing.h', 'guessed'],
     ['common.h', 'asked'],
   ]) {
-    test(`whose preprocessor saw a header that no scan did is ${maker === 'guessed' ? 'used' : 'not used'} if the build would see ${later}`, async () => {
+    test(`whose text names a header that no list of inputs has is ${maker === 'guessed' ? 'used' : 'not used'} if the build would see ${later}`, async () => {
       let header = 'passing.h'
       const sources = STEMS.map((stem) => `# 1 "${stem}.c"\n`).join('')
       const { begin, compile } = project({
