@@ -39,7 +39,8 @@ export const NAME_ROWS = oracleTable(`
   bytes that are no letters, in an output | gcc clang | -c bare.c -o out/\\xE9.o | not-utf8
   bytes that are no letters, in a folder | gcc clang | -Icaf\\xE9 -DGIVEN="named.h" -c given.c | not-utf8
   bytes that are no letters, in a define | gcc clang | -DNAME="\\xE9" -c defines.c | not-utf8
-  bytes that are no letters, in an include | gcc clang | -MD -c byte.c | text
+  bytes that are no letters, in an include | clang | -MD -c byte.c | text
+  bytes that are no letters, in an include | gcc | -MD -c byte.c | text-unfit
   headers of odd names       | gcc | -MD -c odd.c | tree
   a backslash in an include  | clang | -MD -c odd.c | text
   as many letters as a name may have | gcc | -g -MD -c ${'l'.repeat(240)}.c | tree

@@ -54,7 +54,7 @@ export function shippableText(
   const regions = regionsOf(source, invocation.args)
   if (hidesWarnings(invocation, source, regions, read)) return local('text-unfit')
   if (method === 'rewrite-includes') {
-    const directive = unfitDirective(source)
+    const directive = unfitDirective(source, regions)
     if (directive !== undefined) return local(directive.includes('embed') ? 'extra-input' : 'text-unfit')
     const mayDiffer =
       hasOwnLineMarker(source, regions) || (llvmMajor < LLVM_KEEPS_FIRST_NAMES && mayRenameHeader(source))
@@ -78,9 +78,15 @@ function asWritten(bytes: Buffer): Buffer {
  * clang leaves `#embed` to the compile, which would lack the file. Its line markers undo a `#line`, so that `__LINE__` and
  * `__FILE__` would be wrong.
  */
-function unfitDirective(text: string): string | undefined {
-  const found = [...text.matchAll(UNFIT_DIRECTIVE)]
-  return found.find(({ index }) => text.slice(lineStart(text, index), index).trim() === '')?.[0]
+function unfitDirective(text: string, regions: readonly Region[]): string | undefined {
+  const isUndone = (at: number) => {
+    const next = regions.find(({ start }) => start > at)
+    return next !== undefined && next.step !== 'returns'
+  }
+  return [...text.matchAll(UNFIT_DIRECTIVE)].find(
+    ({ 0: found, index }) =>
+      text.slice(lineStart(text, index), index).trim() === '' && (found.includes('embed') || isUndone(index)),
+  )?.[0]
 }
 
 /** With `^`, the search would take several times as long. */
