@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { type TreeDigests, unexpectedPaths } from '../../test/builds/tree-digests.ts'
+import { ciJob } from '../../test/lab/ci-job.ts'
 import { createLab } from '../../test/lab/lab.ts'
 import { summaryCounts, whyNotCached } from '../contenders/commands-summary.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
@@ -20,6 +21,7 @@ import {
 const WITHOUT = 'without the option'
 /** Two runs confirm a command's result, and the third is its first hit. A result with a date may have expired meanwhile. */
 const UNTIMED_BUILDS_MAX = 4
+const EARLIER_JOBS = 3
 const PATHS_SHOWN = 5
 
 /** In this order, each step fills the caches for the next. */
@@ -34,7 +36,7 @@ type Step = keyof typeof STEPS
 export const commandsSuite: Suite = {
   name: 'commands',
   title: 'Caching other commands',
-  question: `\`hgbuild --cache-commands make -j2\` against the same without the option, on one machine without peers. Each build has a fresh copy of the configured tree, on disk. The projects are curl 8.14 with its manual pages, CPython 3.13, and ${FORTRAN_SOURCES} of LAPACK's Fortran sources. The job in a new container starts on an empty machine, and restores and saves its archive.`,
+  question: `\`hgbuild --cache-commands make -j2\` against the same without the option, on one machine without peers. Each build has a fresh copy of the configured tree, on disk. The projects are curl 8.14 with its manual pages, CPython 3.13, and ${FORTRAN_SOURCES} of LAPACK's Fortran sources. The job in a new container starts on an empty machine with another host name and job number, and restores and saves its archive. Three such jobs precede it.`,
   rounds: { full: 3, quick: 1 },
   contenders: [
     { ...hybridgrid, settings: ['`HG_CACHE_COMMANDS=on hgbuild make -j2`'] },
@@ -121,21 +123,29 @@ async function cachedBuilds(setup: Setup): Promise<Builds> {
   return inTurns(setup, (side) => build(setup, side, 'timed'))
 }
 
+/** Each job has only the archive of the one before it. The first has the compiles, but no command. */
 async function containerJobs(setup: Setup): Promise<Builds> {
   const { ours, without, container } = setup
-  await fillCaches(setup)
-  for (const { machine, archive } of [ours, without]) await machine.sh(`hg cache export ${archive}`)
-  return inTurns(setup, async (side) => {
+  let number = 0
+  const runJob = async (side: Side, purpose: 'timed' | 'untimed') => {
+    const { hostName, variables } = ciJob(++number)
     await container.empty()
-    const job = `hg cache import ${side.archive}; ${side.make}; hg cache export --used ~/next`
-    return build(setup, { ...side, machine: container, make: job }, 'timed')
-  })
+    await container.sh(`hostname ${hostName}`)
+    const exports = Object.entries(variables).map(([name, value]) => `export ${name}=${value}`)
+    const job = [...exports, `hg cache import ${side.archive}`, side.make, `hg cache export --used ${side.archive}`]
+    return build(setup, { ...side, machine: container, make: job.join('; ') }, purpose)
+  }
+  await fillCaches(setup, [without])
+  for (const { archive } of [ours, without]) await without.machine.sh(`hg cache export ${archive}`)
+  for (let job = 0; job < EARLIER_JOBS; job++) await runJob(ours, 'untimed')
+  await runJob(without, 'untimed')
+  return inTurns(setup, (side) => runJob(side, 'timed'))
 }
 
 /** Builds until each side has the expected hits. The caches may be left from the first builds, or from an earlier run. */
-async function fillCaches(setup: Setup): Promise<void> {
+async function fillCaches(setup: Setup, sides = [setup.without, setup.ours]): Promise<void> {
   const { ours, without, warm } = setup
-  for (const side of [without, ours]) {
+  for (const side of sides) {
     if (side === ours && !ours.machine.hasBuilt) {
       await without.machine.sh(`hg cache export ${without.archive}`)
       await ours.machine.sh(`if [ -e ${without.archive} ]; then hg cache import ${without.archive}; fi`)

@@ -3,12 +3,13 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { differentPaths, type TreeDigests, treeDigests, unexpectedPaths } from '../../builds/tree-digests.ts'
 import { linesOf, unlikeLines } from '../../builds/unlike-lines.ts'
+import { ciJob } from '../../lab/ci-job.ts'
 import { flushNodes } from '../../lab/nodes.ts'
 import { messages } from '../compare-builds.ts'
 import { compilers } from '../compile-time.ts'
 import { Machine } from '../machine.ts'
 import { copyProgram, loggedBugs, PROGRAM, STATE, startAlone, UNDER_HGBUILD } from '../nodes.ts'
-import { type BuildRun, runBuild, TREE } from '../package-build.ts'
+import { type BuildInit, type BuildRun, runBuild, TREE } from '../package-build.ts'
 import { SOURCE } from '../prepare.ts'
 import { totalSeconds } from '../process-accounting.ts'
 import type { Trial } from '../trial.ts'
@@ -44,6 +45,8 @@ interface WithCommands {
 
 interface Build extends BuildRun {
   readonly name: string
+  /** The number of its CI job. */
+  readonly job: number
   readonly files: TreeDigests
 }
 
@@ -55,7 +58,10 @@ const RUNS_APART_MS = 1_000
 const PLAIN_BUILDS_MAX = 3
 const DIFFERENCES_KEPT = 40
 
-/** Builds a package three times with the option, and once more after edits. Each build starts from the configured tree. */
+/**
+ * Builds a package three times with the option, and once more after edits. Each build starts from the configured tree, as a CI job
+ * with its own host name and variables.
+ */
 export async function rebuildWithCommands(configured: Configured, work: string): Promise<CommandsRebuilt> {
   const { trial, layers, inputs } = configured
   const logs = join(packageFolder(trial), 'logs')
@@ -66,21 +72,27 @@ export async function rebuildWithCommands(configured: Configured, work: string):
   const machine = await Machine.boot({ folder: join(work, 'client'), layers, network: 'own', mounts })
   try {
     const builder = new Builder(machine, trial, logs)
-    const plain = await builder.plain('plain')
+    const plain = await builder.plain('plain', 3)
     if (plain.exitCode !== 0) throw new Error(`its plain build fails; see ${logs}`)
     const outputs = differentPaths(treeDigests(machine.mountedPath(SOURCE)), plain.files)
     await startAlone(machine, trial)
-    const first = await builder.withOption('first')
+    const first = await builder.withOption('first', 1)
     await setTimeout(RUNS_APART_MS)
-    const [second, third] = [await builder.withOption('second'), await builder.withOption('third')]
-    const before = await builder.compare([first, second, third], plain)
+    const [second, third] = [await builder.withOption('second', 2), await builder.withOption('third', 3)]
+    const before = await builder.compare(third, plain)
+    const earlier: string[] = []
+    for (const build of [first, second]) {
+      // Only a build that names its job needs a plain build of the same one.
+      if (differencesOf(build, plain, before.plains, trial.jobs > 1).length === 0) continue
+      earlier.push(...(await builder.compare(build, await builder.plain(`plain-${build.name}`, build.job))).differences)
+    }
 
     const source = (path: string) => machine.mountedPath(join(SOURCE, path))
     const edits = chooseEdits(inputs, (path) => readFileSync(source(path), 'latin1'))
     for (const { path, text } of edits) writeFileSync(source(path), text, 'latin1')
-    const plainEdited = await builder.plain('plain-edited')
-    const edited = await builder.withOption('edited')
-    const after = await builder.compare([edited], plainEdited)
+    const plainEdited = await builder.plain('plain-edited', 4)
+    const edited = await builder.withOption('edited', 4)
+    const after = await builder.compare(edited, plainEdited)
 
     const paths = edits.map(({ path }) => path)
     const changed = differentPaths(plain.files, plainEdited.files).filter(
@@ -88,7 +100,7 @@ export async function rebuildWithCommands(configured: Configured, work: string):
     )
     const bugs = loggedBugs(machine).map((line) => `node: ${line}`)
     return {
-      differences: [...bugs, ...before.differences, ...after.differences].slice(0, DIFFERENCES_KEPT),
+      differences: [...bugs, ...earlier, ...before.differences, ...after.differences].slice(0, DIFFERENCES_KEPT),
       outputs: { count: outputs.length, unreproducible: before.unreproducible.size },
       edits: { paths, changed: changed.length, fails: plainEdited.exitCode !== 0 },
       third: third.commands,
@@ -114,15 +126,22 @@ class Builder {
     this.#logs = logs
   }
 
-  async plain(name: string): Promise<Build> {
-    const run = await runBuild(this.#machine, this.#trial, { log: join(this.#logs, `${name}.log`) })
-    return { ...run, name, files: treeDigests(this.#machine.mountedPath(TREE)) }
+  async plain(name: string, job: number): Promise<Build> {
+    const run = await this.#run(name, job, { command: '', env: {} })
+    return { ...run, name, job, files: treeDigests(this.#machine.mountedPath(TREE)) }
+  }
+
+  async #run(name: string, job: number, { command, env }: NonNullable<BuildInit['under']>): Promise<BuildRun> {
+    const { hostName, variables } = ciJob(job)
+    await this.#machine.mustRun(`hostname ${hostName}`)
+    const under = { command, env: { ...env, ...variables } }
+    return runBuild(this.#machine, this.#trial, { log: join(this.#logs, `${name}.log`), under })
   }
 
   /** Its CPU time includes the work that the node defers. */
-  async withOption(name: string): Promise<Build & { readonly commands: CommandCounts }> {
+  async withOption(name: string, job: number): Promise<Build & { readonly commands: CommandCounts }> {
     const machine = this.#machine
-    const run = await runBuild(machine, this.#trial, { log: join(this.#logs, `${name}.log`), under: WITH_OPTION })
+    const run = await this.#run(name, job, WITH_OPTION)
     const atEnd = machine.cpuSeconds()
     await flushNodes(machine.mountedPath(STATE))
     const cpuSeconds = run.cpuSeconds + machine.cpuSeconds() - atEnd
@@ -134,19 +153,20 @@ class Builder {
       ...run,
       cpuSeconds,
       name,
+      job,
       files: treeDigests(machine.mountedPath(TREE)),
       commands: commands ?? NO_COMMANDS,
     }
   }
 
   /** Repeats the plain build while differences remain, and leaves out those between the plain builds. */
-  async compare(builds: readonly Build[], plain: Build) {
+  async compare(build: Build, plain: Build) {
     const plains = [plain]
-    const differences = () => builds.flatMap((build) => differencesOf(build, plain, plains, this.#trial.jobs > 1))
+    const differences = () => differencesOf(build, plain, plains, this.#trial.jobs > 1)
     while (differences().length > 0 && plains.length < PLAIN_BUILDS_MAX)
-      plains.push(await this.plain(`${plain.name}-${plains.length + 1}`))
+      plains.push(await this.plain(`${plain.name}-${plains.length + 1}`, plain.job))
     const unreproducible = new Set(plains.flatMap(({ files }) => differentPaths(plain.files, files)))
-    return { differences: differences(), unreproducible }
+    return { differences: differences(), unreproducible, plains }
   }
 }
 
