@@ -1,9 +1,11 @@
+import { stateFile } from '../base/state/state-files.ts'
 import { systemMarkerFiles } from '../execution/privacy/marker.ts'
 import { listedMarkerFiles } from '../execution/privacy/marker-search.ts'
 import { NamedMarkers } from '../execution/privacy/named-markers.ts'
 import { OutputRecords } from '../execution/privacy/output-records.ts'
 import { Privacy } from '../execution/privacy/privacy.ts'
 import { recordsIn } from '../execution/privacy/record-file.ts'
+import { UnobservedSteps } from '../execution/privacy/unobserved-steps.ts'
 import type { History } from '../status/history/history.ts'
 import { namedPaths, readsSecret } from '../tools/registry.ts'
 import type { SharedCache } from './make-cache.ts'
@@ -27,6 +29,8 @@ export function makePrivacy(
     files: systemMarkerFiles,
   })
   stops.add(() => outputs.stop())
+  const unobserved = new UnobservedSteps({ clock, log, file: stateFile(log, stateDirectory, 'unobserved-steps.cbor') })
+  stops.add(() => unobserved.flush())
   return {
     whyUnsafe,
     privacy: new Privacy({
@@ -35,6 +39,7 @@ export function makePrivacy(
       destinations,
       resultFolders,
       outputs,
+      unobserved,
       readsSecret: (call, inputs) => readsSecret(table, call, inputs),
       namedMarkers: new NamedMarkers({ clock, log }),
       commandOfBuild(id) {

@@ -40,7 +40,7 @@ int main(int argc, char **argv) {
   if (argc < 4) return 2;
   is_filtered = getenv(TRAPS_VARIABLE) == NULL;
   log_path = argv[1];
-  struct supervision supervision = {OWN_TRACER_NAME, attach, write_log, NULL, NULL};
+  struct supervision supervision = {OWN_TRACER_NAME, attach, write_log, NULL, NULL, NULL};
   bool is_traced = CAN_OBSERVE && start_tracer(&supervision) && (!is_filtered || filter_calls());
   if (!is_traced || argv[2][0] == '\0' || !preload(argv[2])) {
     unsetenv(TRAPS_VARIABLE);

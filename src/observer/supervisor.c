@@ -16,6 +16,7 @@ static const struct timespec GRACE = {.tv_sec = 1};
 
 static const int AWAITED[] = {SIGCHLD, SIGINT, SIGTERM, SIGHUP, SIGQUIT};
 static sigset_t awaited;
+static bool hands_over_group;
 
 /* Like `fork`, but the child is killed if its parent dies. */
 static pid_t fork_program(void) {
@@ -25,6 +26,7 @@ static pid_t fork_program(void) {
   sigprocmask(SIG_BLOCK, &awaited, &mask);
   void (*on_child)(int) = signal(SIGCHLD, SIG_DFL); /* Ignoring it would discard the program's status. */
   pid_t program = fork();
+  if (program >= 0 && hands_over_group) setpgid(program, 0); /* Both do, so that neither has to wait. */
   if (program > 0) return program;
   if (program == 0) prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
   signal(SIGCHLD, on_child);
@@ -47,7 +49,8 @@ static int reap_program(const struct supervision *supervision, pid_t program) {
     if (number < 0 || number == SIGCHLD) continue;
     /* It usually went to the whole process group, and a second one would keep gcc from removing its temporary files. */
     if (supervision->is_for_program == NULL && reap_soon(program, &status)) break;
-    if (supervision->is_for_program == NULL || supervision->is_for_program(&received)) kill(program, number);
+    if (hands_over_group) kill(-program, number);
+    else if (supervision->is_for_program == NULL || supervision->is_for_program(&received)) kill(program, number);
   }
   return status;
 }
@@ -60,7 +63,7 @@ static _Noreturn void supervise(const struct supervision *supervision, pid_t pro
   sigset_t only;
   sigemptyset(&only);
   sigaddset(&only, WTERMSIG(status));
-  prctl(PR_SET_DUMPABLE, 0, 0, 0, 0); /* Our core dump would replace the program's. */
+  if (!WCOREDUMP(status) || supervision->may_dump_core == NULL || !supervision->may_dump_core()) prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
   signal(WTERMSIG(status), SIG_DFL);
   sigprocmask(SIG_UNBLOCK, &only, NULL);
   raise(WTERMSIG(status));
@@ -99,6 +102,7 @@ static bool await_tracer(int channel) {
 bool start_tracer(const struct supervision *supervision) {
   int ends[2];
   if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0) return false;
+  hands_over_group = supervision->is_for_program != NULL && getpgrp() == getpid();
   pid_t program = fork_program();
   if (program <= 0) {
     close(ends[1]);

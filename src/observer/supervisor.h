@@ -19,11 +19,13 @@ struct supervision {
   void (*ended)(void);
   /* Whether a signal has reached only the supervisor. If this is NULL, each one is passed on unless the program ends soon. */
   bool (*is_for_program)(const siginfo_t *received);
+  /* Whether the supervisor may dump core as the program has, without replacing the program's file. If this is NULL, it does not. */
+  bool (*may_dump_core)(void);
 };
 
 /*
  * Returns only in the process that is to become the program, and says whether that is traced. The calling process becomes
- * the supervisor, and ends as the program does.
+ * the supervisor, and ends as the program does. If it leads a process group, as ninja's commands do, the program leads a new one.
  */
 bool start_tracer(const struct supervision *supervision);
 

@@ -54,7 +54,9 @@ export const COMMAND_REASONS: Readonly<Record<CommandReason, CommandReasonText>>
     why: 'it has not run with these inputs before, or only a moment ago',
     remedy: 'A result is reused once two runs have agreed, so the first hit comes in the third build.',
   },
-  'second-run': { why: 'this was its second run with these inputs; both agreed, so its result is now in the cache' },
+  'second-run': {
+    why: 'it agreed with an earlier run, so its result is now in the cache, also for this session and machine',
+  },
   'changing-inputs': {
     why: 'its inputs change in every build, as when it uses a program that holds the time of its own build',
   },
@@ -65,6 +67,7 @@ export const COMMAND_REASONS: Readonly<Record<CommandReason, CommandReasonText>>
   },
   'too-quick': { why: 'it is too quick to gain from the cache' },
   failed: { why: 'it failed' },
+  trouble: { why: 'one of its processes was killed, or lacked space, memory or a working disk' },
   'test-or-install': { why: 'tests and installations always run' },
   'cache-off': {
     why: 'the build bypassed the cache',

@@ -31,6 +31,7 @@ export const FORMAT_VERSIONS = {
   'first-meetings.cbor': 1,
   'sampling.cbor': 1,
   'scanner-checks.cbor': 1,
+  'unobserved-steps.cbor': 1,
   'unsent-uploads.cbor': 1,
   'mesh-news.cbor': 1,
   // Written up to 0.9.0, and read once after the upgrade.
@@ -53,9 +54,11 @@ export const FORMAT_VERSIONS = {
   // and the packs in the cache, in archives and in buckets.
   'cache/records': RECORD_FORMAT,
   // Part of each command's name, so no version reads another's records and results.
-  'cached commands': 1,
+  'cached commands': 2,
   // Only its time counts.
   'node-silent': 1,
+  // Never read.
+  'core-dumps': 1,
 } as const
 
 export type StoredName = keyof typeof FORMAT_VERSIONS

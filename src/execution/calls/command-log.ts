@@ -9,6 +9,7 @@ export const COMMAND_REASONS = [
   'differs', // An earlier run with these inputs gave other outputs.
   'too-quick',
   'failed',
+  'trouble', // The cause is the error of a system call, or the signal that has killed one of its processes.
   'test-or-install',
   'cache-off', // `--no-cache`, `--recache` or `--verify`.
   'no-output',

@@ -167,6 +167,12 @@ export class OutputRecords {
     return [...recorded, ...running.map(([inputFolders]) => inputFolders)]
   }
 
+  /** Whether the latest recorded output at a path has this size. */
+  has(path: string, bytes: number): boolean {
+    if (this.#file.isAvailable && this.#file.unwritten.some((output) => output.path === path)) this.#file.write()
+    return this.#file.read((tables) => lastRowAt(tables, path)[0]?.['bytes'] === bytes) ?? false
+  }
+
   check(): RecordFailure | undefined {
     return this.#file.check()
   }

@@ -20,6 +20,7 @@ import type { OutputRecords, RunningOutputs } from './output-records.ts'
 import type { RecordFailure } from './record-failure.ts'
 import type { ResultFolders } from './result-folders.ts'
 import { fileFinder } from './scanned-files.ts'
+import type { UnobservedSteps } from './unobserved-steps.ts'
 
 /** Why nothing about a call may leave this machine: `--no-remote`, a marker, an input, the node's key, state or disk. */
 export type PrivateReason =
@@ -35,7 +36,8 @@ export interface PrivacyComponents {
   readonly namedPaths: NamedPathsOf
   readonly destinations: BuildDestinations
   readonly resultFolders: Pick<ResultFolders, 'note' | 'isAvailable' | 'check'>
-  readonly outputs: Pick<OutputRecords, 'begin' | 'addFinished' | 'find' | 'isAvailable' | 'check'>
+  readonly outputs: Pick<OutputRecords, 'begin' | 'addFinished' | 'find' | 'has' | 'isAvailable' | 'check'>
+  readonly unobserved?: Pick<UnobservedSteps, 'begin' | 'buildEnded' | 'covers'>
   /** Whether the node may be connected to machines that the user has shut out. */
   readonly isNodeUnsafe?: () => boolean
   /** The command of a build that began under an earlier node. */
@@ -129,6 +131,18 @@ export class Privacy {
   buildEnded(build: string): void {
     this.#privateBuilds.delete(build)
     this.#components.destinations.buildEnded(build)
+    this.#components.unobserved?.buildEnded(build)
+  }
+
+  /** Notes that a step of a build may write files unobserved, from this time on. */
+  stepBegins(build: string, fromMs: number): void {
+    this.#components.unobserved?.begin(build, fromMs)
+  }
+
+  /** Whether such a step may have written the file that has this size and these times. */
+  isFromUnobservedStep(path: string, bytes: number, timesMs: readonly number[]): boolean {
+    const { unobserved, outputs } = this.#components
+    return timesMs.some((time) => unobserved?.covers(time) ?? true) && !outputs.has(path, bytes)
   }
 
   /** Whether a marked project has used ThinLTO. Its headers may then be in any bitcode, which does not name them. */

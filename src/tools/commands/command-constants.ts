@@ -11,8 +11,8 @@ export const COMMAND_PATHS_MAX = 16_384
 export const COMMAND_PRINTED_MAX_BYTES = 256 * 1024
 /** A text that a command reads and then changes goes to the node with the report, to be searched for variables. */
 export const COMMAND_EDITED_MAX_BYTES = 1024 * 1024
-/** The node reads a command's outputs into memory. */
-export const COMMAND_OUTPUTS_MAX_BYTES = 256 * 1024 * 1024
+/** The build waits while the node hashes a command's outputs; that takes a few seconds. Holes do not count. */
+export const COMMAND_OUTPUTS_MAX_BYTES = 512 * 1024 * 1024
 /** Hashing this much takes a few seconds. Each version of a file is hashed once. */
 export const COMMAND_HASHED_MAX_BYTES = 1024 * 1024 * 1024
 /** How many records a lookup follows. Usually the second one has the result. */
@@ -20,14 +20,23 @@ export const COMMAND_RECORDS_MAX = 6
 /** Reports show no more of a command line. */
 export const COMMAND_SHOWN_MAX_BYTES = 400
 
+/** How long a runner waits for a node that says it is still at work. */
+export const COMMAND_ANSWER_MAX_MS = 120_000
+
 /** A runner touches this file in the state directory when the node has not answered. The next ones do not ask for a while. */
 export const SILENT_NODE_NAME = 'node-silent'
 export const SILENT_NODE_MS = 60_000
 
+/** A directory in the state directory; see native/core-dumps.h. */
+export const CORE_DUMPS_NAME = 'core-dumps'
+
+/** Stands among the inputs of a run that has asked whether its standard input is a terminal. */
+export const ASKS_ABOUT_STDIN = '#stdin'
+
 /** Begins the line of a command among the reports of launchers. */
 export const COMMAND_REPORT = 'command\t'
 
-export const RECORD_KINDS = { list: 1, result: 2, unobserved: 3, paused: 4 } as const
+export const RECORD_KINDS = { list: 1, result: 2, unobserved: 3, paused: 4, quick: 5 } as const
 export const EFFECT_KINDS = {
   remove: 1,
   directory: 2,
@@ -37,11 +46,12 @@ export const EFFECT_KINDS = {
   mode: 6,
   touch: 7,
   print: 8,
+  overwrite: 9,
 } as const
 
 /**
- * The variables that describe the terminal, the login, the CI job and hybridgrid itself. A final `*` matches any ending. One of
- * them counts only for a command that names it, in its arguments or in any file that it reads.
+ * The variables that describe the terminal, the login, the CI job and hybridgrid itself. A final `*` matches any ending. They
+ * belong to a run's context. One of them is part of the key if the command names it, in its arguments or in any file that it reads.
  */
 export const SESSION_VARIABLES: readonly string[] = [
   'TERM TERM_* COLORTERM LS_COLORS MAKE_TERM* TMUX* STY WINDOWID VTE_* KITTY_* KONSOLE_* GNOME_TERMINAL_* ALACRITTY_*',
@@ -51,22 +61,12 @@ export const SESSION_VARIABLES: readonly string[] = [
   'CI_* GITHUB_* RUNNER_* ACTIONS_* GITLAB_* BUILDKITE_* CIRCLE_* BUILD_NUMBER BUILD_URL BUILD_TAG JOB_* AWS_* HG_*',
 ].flatMap((line) => line.split(' '))
 
-/** Like those, but shells and compilers contain these names anyway. So they count only if an argument or a text names them. */
+/** Like those, but shells and compilers contain these names anyway. So only an argument or a text can name them. */
 export const SHELL_VARIABLES: readonly string[] =
-  'OLDPWD SHLVL HOSTNAME SSH_CLIENT MAIL COLUMNS LINES BUILD_ID MAKEFLAGS MFLAGS'.split(' ')
+  'OLDPWD SHLVL HOSTNAME SSH_CLIENT MAIL COLUMNS LINES BUILD_ID MAKEFLAGS MFLAGS _'.split(' ')
 
 /** These options of hgbuild change what the compiles within a command give, so they always count. */
 export const COUNTED_OPTIONS: readonly string[] = ['HG_COMPATIBLE', 'HG_DEBUG_INFO']
-
-/**
- * The kernel's files that a command may open, as shell patterns. Runtime libraries read them to size their heaps and thread
- * pools, and to find out what the system supports. Random bytes that reach an output make two runs differ.
- */
-export const HARMLESS_KERNEL_FILES: readonly string[] = [
-  '/dev/null /dev/zero /dev/urandom /dev/random /dev/tty /proc/self/fd /proc/self/fd/* /proc/self/maps /proc/self/auxv',
-  '/proc/self/cgroup /proc/self/mountinfo /proc/self/mounts /proc/self/cmdline /proc/meminfo /proc/filesystems /proc/sys/vm/*',
-  '/proc/sys/kernel/ngroups_max /proc/sys/crypto/* /sys/devices/system/* /sys/kernel/mm/* /sys/fs/cgroup/* /proc/cpuinfo',
-].flatMap((line) => line.split(' '))
 
 /** A goal of make or ninja that contains one of these runs tests or an installation. */
 export const UNCACHED_GOALS: readonly string[] = ['check', 'test', 'install']

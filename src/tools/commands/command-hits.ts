@@ -1,5 +1,4 @@
 import type { ActionKey } from '../../cache/digest.ts'
-import { headDigest, wholeFile } from '../../execution/privacy/file-parts.ts'
 import type { RepeatedBatch } from '../../execution/privacy/privacy.ts'
 import type { CommandComponents } from './components.ts'
 import { callOfCommand } from './destinations.ts'
@@ -19,11 +18,7 @@ export function noteHit(
   const { lists, looked, command, cwd } = about
   const { folders, files, cpuMs } = hit
   const call = callOfCommand(components, { ...about, isPrivate: hit.isPrivate })
-  const outputs = hit.outputs.map(({ name, bytes, head, file = '' }) => ({
-    name,
-    bytes,
-    digest: () => head ?? headDigest(wholeFile(file, bytes)),
-  }))
+  const outputs = hit.outputs.map(({ name, bytes, head }) => ({ name, bytes, digest: () => head }))
   const headers = () => {
     const list = readListRecord(components, lists.at(-1))
     return list && pathsAmong(list.inputs, 'f')
@@ -32,7 +27,7 @@ export function noteHit(
   const entries = [...lists.map(listAt), ...hit.entries.map((key) => key as string as ActionKey)]
   for (const name of [...lists, looked]) records.use('records', name)
   for (const blob of hit.blobs) records.use('blobs', blob)
-  for (const key of entries) records.useResult(key)
+  for (const key of [...entries, ...hit.innerKeys]) records.useResult(key as ActionKey)
   const isPrivate = typeof allowed === 'string'
   if (!isPrivate) privacy.noteResults(entries, { call })
   if (!isPrivate) for (const key of entries) allowed.storage?.noteLocalHit(key, cpuMs)

@@ -1,21 +1,22 @@
 import { AgingMap } from '../../base/collections/aging-map.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Call } from '../../execution/calls/call.ts'
-import { headDigestOf } from '../../execution/privacy/file-parts.ts'
 import type { CommandComponents } from './components.ts'
-import { type BuildDirectories, callOfCommand, sharingOf } from './destinations.ts'
+import { type BuildDirectories, callOfCommand, readsUnobservedOutput, sharingOf } from './destinations.ts'
 import { identifyRun, type ObservedRun } from './identify-run.ts'
 import { innerFacts } from './inner-calls.ts'
 import { type AboutCommand, BUILD_TOOL, type Outcome, type ReportedRun } from './messages.ts'
 import { NamedVariables } from './named-variables.ts'
+import { OutputFiles } from './output-files.ts'
+import { OutputSearch } from './output-search.ts'
 import { readListRecord, type Unobserved, unobservedName, writeUnobservedRecord } from './records.ts'
 import { type Refusal, readOutputs } from './run-outputs.ts'
-import { type IdentifiedRun, storeRun } from './store-run.ts'
+import { type IdentifiedRun, storeRun, type Verdict } from './store-run.ts'
 
 /** A command's script may change so that it can be cached after all. */
 const UNOBSERVED_MS = 7 * 24 * 3600 * 1000
 /** After these, the next run is always observed again. */
-const HARMLESS: ReadonlySet<string> = new Set(['second-run', 'failed', 'test-or-install', 'cache-off'])
+const HARMLESS: ReadonlySet<string> = new Set(['second-run', 'failed', 'trouble', 'test-or-install', 'cache-off'])
 /** These may be due to what else was going on, or to an edit. */
 const PASSING: ReadonlySet<string> = new Set(['first-run', 'changed', 'inner-call'])
 /** A command that may be cacheable another time is observed until this many runs in a row were not. It then gets a pause. */
@@ -43,7 +44,8 @@ export class CommandRuns {
     const states = new Map<string, string>()
     for (let at = 0; at < outcome.inputs.length; at += 2)
       states.set(outcome.inputs[at] ?? '', outcome.inputs[at + 1] ?? '')
-    const outputs = await readOutputs(outcome, directories)
+    const [files, search] = [new OutputFiles(), new OutputSearch(outcome, call.env, endedMs)]
+    const outputs = await readOutputs(outcome, directories, { files, search })
     const inner = innerFacts(outcome.learned)
     const run =
       'reason' in outputs
@@ -51,52 +53,67 @@ export class CommandRuns {
         : await this.#identify({ outcome, call, directories, states, inner, outputs, endedMs })
     const counted = jobs.expect(call.options.build)
     const finish = async () => {
-      const { reason, cause = '' }: Refusal = 'reason' in run ? run : await storeRun(this.#components, run)
+      if (outcome.isQuick) return void this.#noteQuickRun(outcome, call, run)
+      const { reason, cause = '', stored }: Verdict = 'reason' in run ? run : await storeRun(this.#components, run)
       const looked = 'key' in run ? run.key : outcome.looked // Where the next lookup ends, if the inputs stay.
       this.noteRun({ ...outcome, looked }, call, { reason, cause, cpuMs: outcome.cpuMs })
+      return { stored }
     }
     const failed = (error: unknown) => log.warn('a command could not be stored', { why: messageOf(error) })
-    cache.expectStore(finish().catch(failed).finally(counted))
+    const finished = finish()
+      .finally(counted)
+      .then((result) => result?.stored)
+    cache.expectStore(finished.catch(failed).finally(() => files.close()))
   }
 
   async #identify(run: ObservedRun): Promise<IdentifiedRun | Refusal> {
-    const { outcome, call, inner, outputs } = run
-    const identity = await identifyRun(this.#variables, readListRecord(this.#components, outcome.lists.at(-1)), run)
+    const components = this.#components
+    const { outcome, call, directories, inner, outputs } = run
+    const identity = await identifyRun(this.#variables, readListRecord(components, outcome.lists.at(-1)), run)
     if ('reason' in identity) return identity
-    const written = Array.from(outputs.contents, ([name, bytes]) => ({
+    const written = Array.from(outputs.files.byPath, ([name, { size, head }]) => ({
       name,
-      bytes: bytes.length,
-      digest: () => headDigestOf(bytes),
+      bytes: size,
+      digest: () => head,
     }))
-    const sharing = sharingOf(this.#components, call, identity.inputs, written)
+    const hasUnknownOrigin = readsUnobservedOutput(components, outcome, directories)
+    const origins = { inputs: identity.inputs, hasUnknownOrigin }
+    const sharing = sharingOf(components, call, origins, written)
     // Unlike a marker, a secret shows in no path, and so makes the result private for good.
-    const isMadePrivate = identity.isSecret || (inner.isPrivate && sharing !== undefined)
-    const asPrivate = isMadePrivate ? callOfCommand(this.#components, { ...outcome, isPrivate: true }) : undefined
-    if (asPrivate !== undefined) sharingOf(this.#components, asPrivate, identity.inputs, written)
-    return { ...run, ...identity, isMadePrivate, sharing: identity.staysHere || inner.isPrivate ? undefined : sharing }
+    const isMadePrivate = identity.isSecret || (inner.isPrivate && components.privacy.ofJob({ call }) === undefined)
+    const asPrivate = isMadePrivate ? callOfCommand(components, { ...outcome, isPrivate: true }) : undefined
+    if (asPrivate !== undefined) sharingOf(components, asPrivate, origins, written)
+    const staysHere = identity.staysHere || inner.isPrivate
+    return { ...run, ...identity, isMadePrivate, hasUnknownOrigin, sharing: staysHere ? undefined : sharing }
+  }
+
+  /** If it writes files, it goes on being observed, or nothing made from them could be shared. automake's many `mv` do not. */
+  #noteQuickRun(outcome: Outcome, call: Call, identified: IdentifiedRun | Refusal): void {
+    const run = { reason: 'too-quick', cause: '', cpuMs: outcome.cpuMs } as const
+    const staysObserved = !('reason' in identified) && !outcome.hasSpecialOutput && outcome.lists.length === 0
+    if (staysObserved) this.#count(outcome, call, run)
+    else this.noteRun(outcome, call, run)
+    if (staysObserved && !outcome.isKnownAsQuick)
+      this.#leaveUntouched(outcome.name, UNOBSERVED_MS, { kind: 'quick', run })
   }
 
   /** Counts a command that has run, and stops observing it if that is in vain. */
   noteRun(about: AboutCommand, call: Call, run: ReportedRun): void {
-    const { jobs, privacy, records } = this.#components
-    const { reason, cause, cpuMs, isEarlier } = run
-    if (reason !== BUILD_TOOL) {
-      const isPrivate = privacy.ofJob({ call }) !== undefined
-      jobs.commands.add({
-        build: call.options.build,
-        command: about.command,
-        cwd: about.cwd,
-        cpuMs,
-        reason,
-        cause: cause || undefined,
-        isPrivate,
-      })
-    }
+    const { records } = this.#components
+    const { reason, cpuMs, isEarlier } = run
+    this.#count(about, call, run)
     const hasNewInputs = reason === 'changing-inputs' || (reason === 'first-run' && about.lists.length > 0)
     if (hasNewInputs) this.#waitForSameInputs(about, cpuMs)
     else if (isEarlier) records.use('records', unobservedName(about.name))
     else if (HARMLESS.has(reason)) this.observeAgain(about, call.options.recache)
     else this.#refuse(about, run)
+  }
+
+  #count({ command, cwd }: AboutCommand, call: Call, { reason, cause, cpuMs }: ReportedRun): void {
+    const { jobs, privacy } = this.#components
+    if (reason === BUILD_TOOL) return
+    const isPrivate = privacy.ofJob({ call }) !== undefined
+    jobs.commands.add({ build: call.options.build, command, cwd, cpuMs, reason, cause: cause || undefined, isPrivate })
   }
 
   /** Ends a command's pause. With `isForced`, that is done for any reason that keeps it from being observed. */

@@ -9,7 +9,7 @@ import type { CommandRecordsComponents } from './records.ts'
 /** What a node offers to the cache of commands. */
 export type CommandComponents = LocalAnswerComponents &
   CommandRecordsComponents & {
-    readonly cache: Pick<CompileCache, 'look' | 'has' | 'store' | 'replace' | 'overrule' | 'expectStore' | 'distrusted'>
+    readonly cache: Pick<CompileCache, 'look' | 'has' | 'store' | 'offload' | 'overrule' | 'expectStore' | 'distrusted'>
     readonly localStore: Pick<Cache, 'results'> & { readonly rules: Pick<ResultRules, 'ruledAt'> }
     readonly records: Pick<Cache['records'], 'use' | 'useResult'>
     readonly jobs: Pick<JobLog, 'commands' | 'expect'>

@@ -12,6 +12,7 @@ import { BuildDirectories, callOfCommand } from './destinations.ts'
 import { InnerCompiles } from './inner-calls.ts'
 import { lookUpCommand } from './lookup.ts'
 import { isLookup, isOutcome, isReport } from './messages.ts'
+import { SlowAnswers } from './slow-answers.ts'
 import { asCommand } from './untouched-compiles.ts'
 
 /** The node's half of `--cache-commands`. It has no compiler and no worker. Spec: docs/development/commands.md */
@@ -30,11 +31,13 @@ export function commandCache(given: CommandComponents): CommandCache {
   const components = { ...given, directories: new BuildDirectories() }
   const runs = new CommandRuns(components)
   const inner = new InnerCompiles(components)
+  const slow = new SlowAnswers(components)
   return {
     answers: [
-      ['command-lookup', (query) => isLookup(query) && lookUpCommand(components, query)],
+      ['command-lookup', (query) => isLookup(query) && slow.answer(lookUpCommand(components, query))],
       ['command-inner-call', (question) => inner.describe(question)],
-      ['command-ended', (outcome) => isOutcome(outcome) && runs.ended(outcome)],
+      ['command-ended', (outcome) => isOutcome(outcome) && slow.answer(runs.ended(outcome))],
+      ['command-answer', (question) => slow.resume(question)],
     ],
     revise: (call, planned) => asCommand(components.launcherPath, call, planned),
     noteCall: (launcher, served) => inner.note(launcher, served),
@@ -42,9 +45,14 @@ export function commandCache(given: CommandComponents): CommandCache {
       if (!line.startsWith(COMMAND_REPORT)) return false
       const report = parseJson(line.slice(COMMAND_REPORT.length))
       if (!isReport(report)) return true
-      if (report.ran) runs.noteRun(report, callOfCommand(components, report), report.ran)
-      else runs.observeAgain(report)
-      if (report.hit) noteHit(components, report, report.hit, batch)
+      if (report.hit) {
+        runs.observeAgain(report)
+        noteHit(components, report, report.hit, batch)
+        return true
+      }
+      const call = callOfCommand(components, report)
+      components.privacy.stepBegins(call.options.build ?? '', report.writesFromMs)
+      if (report.ran) runs.noteRun(report, call, report.ran)
       return true
     },
   }

@@ -12,7 +12,7 @@ import { type Privacy, RepeatedBatch } from '../../execution/privacy/privacy.ts'
 import { LAUNCHER_PROTOCOL_VERSION } from '../../protocols/launcher-messages.ts'
 import type { CommandComponents } from './components.ts'
 import { foldersOf, pathsAmong } from './inputs.ts'
-import type { AboutCommand, CommandQuery } from './messages.ts'
+import type { AboutCommand, CommandQuery, Outcome } from './messages.ts'
 
 /** A command in the form in which privacy knows calls. `isPrivate` makes it private whatever its inputs are. */
 export function callOfCommand(
@@ -35,24 +35,51 @@ export function callOfCommand(
   return callOf(hello, momentOf(clock))
 }
 
+/** Counts among the input directories of all that is made from a file which an unobserved step has written. */
+const UNKNOWN_ORIGIN = '/dev/null/unobserved'
+
 /** What a command's outputs inherit their privacy from. */
-export function originsOf(inputs: readonly string[]): RecordedInputs {
-  return { folders: foldersOf(inputs), files: pathsAmong(inputs, 'f').filter((path) => !HEADER.test(path)) }
+export function originsOf(inputs: readonly string[], hasUnknownOrigin = false): RecordedInputs {
+  return {
+    folders: [...foldersOf(inputs), ...(hasUnknownOrigin ? [UNKNOWN_ORIGIN] : [])],
+    files: pathsAmong(inputs, 'f').filter((path) => !HEADER.test(path)),
+  }
 }
 
 export type CommandOutputs = Parameters<Privacy['noteRepeated']>[2]
 
-/** The caches that may learn of a command with these inputs; undefined if it is private. Its outputs inherit that. */
+/**
+ * The caches that may learn of a command with these inputs; undefined if it is private, or not known not to be. Its outputs
+ * inherit that.
+ */
 export function sharingOf(
   { privacy }: Pick<CommandComponents, 'privacy'>,
   call: Call,
-  inputs: readonly string[],
+  { inputs, hasUnknownOrigin }: { readonly inputs: readonly string[]; readonly hasUnknownOrigin?: boolean },
   outputs: CommandOutputs = [],
 ): Sharing | undefined {
-  const origins = { ...originsOf(inputs), headers: () => pathsAmong(inputs, 'f') }
+  const origins = { ...originsOf(inputs, hasUnknownOrigin), headers: () => pathsAmong(inputs, 'f') }
   const allowed = privacy.noteRepeated(call, origins, outputs, new RepeatedBatch())
-  if (typeof allowed === 'string') return undefined
+  if (typeof allowed === 'string' || inheritsUnknownOrigin(privacy, call)) return undefined
   return { ...NOT_SHARED, replicas: allowed.replicas, storage: allowed.storage }
+}
+
+/** Call this after `noteRepeated` has found that the call is not private. */
+function inheritsUnknownOrigin(privacy: CommandComponents['privacy'], call: Call): boolean {
+  const action = { command: call.hello, inputs: undefined }
+  return privacy.inputsOf({ call, action })?.folders.includes(UNKNOWN_ORIGIN) ?? true
+}
+
+/** Whether a run has read a file that an unobserved step may have written. The system's packages may be updated at any time. */
+export function readsUnobservedOutput(
+  { privacy }: Pick<CommandComponents, 'privacy'>,
+  { stamps }: Outcome,
+  directories: readonly string[],
+): boolean {
+  const isOfSystem = (path: string) => isInAny(path, SYSTEM_DIRECTORIES) && !isInAny(path, directories)
+  return stamps.some(
+    ({ path, size, timesMs }) => !isOfSystem(path) && privacy.isFromUnobservedStep(path, size, timesMs),
+  )
 }
 
 const SYSTEM_DIRECTORIES = '/usr /bin /sbin /lib /lib32 /lib64 /etc /opt /nix/store /gnu/store'.split(' ')

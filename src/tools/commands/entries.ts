@@ -2,7 +2,18 @@ import { asBuffer } from '../../base/data/bytes.ts'
 import { bytesOf, type Content } from '../../base/data/content.ts'
 import { type Sha256Hex, sha256 } from '../../base/data/digest.ts'
 import { parseJson } from '../../base/data/json.ts'
-import { added, amount, cleanText, count, fields, flag, type Shape, type Shaped, text } from '../../base/data/shape.ts'
+import {
+  added,
+  amount,
+  cleanText,
+  count,
+  countUpTo,
+  fields,
+  flag,
+  type Shape,
+  type Shaped,
+  text,
+} from '../../base/data/shape.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { RECORD_MAX_BYTES } from '../../base/launcher/record-constants.ts'
 import { OUTPUTS_MAX } from '../../base/limits/limits.ts'
@@ -10,11 +21,11 @@ import { COMMAND_ENTRY_NAME } from '../../cache/command-entry.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { isDamagedExtraOutput } from '../../toolchain/formats/outputs.ts'
-import { isCommandPath, isInputList } from './inputs.ts'
+import { INPUTS_MAX, isCommandPath, isInputList } from './inputs.ts'
 import { isEffectKind, isKey, isMode, isPrint, many } from './messages.ts'
 import type { Period } from './periods.ts'
 
-// The cache has three kinds of entries for commands. Each is stored as a result whose first output is JSON, and so is evicted,
+// The cache has four kinds of entries for commands. Each is stored as a result whose first output is JSON, and so is evicted,
 // signed and shared like any other. None is ever changed, so they may arrive in any order. They may come from another machine.
 
 const keyFor = (key: Sha256Hex, what: string) => sha256(`${key} ${what}`) as ActionKey
@@ -32,24 +43,46 @@ export const isRunEntry = fields({
   beganMs: amount,
   endedMs: amount,
   temporary: many(cleanText),
+  context: many(cleanText),
 })
 export type RunEntry = Shaped<typeof isRunEntry>
 
-export const resultAt = (key: Sha256Hex, { unit, fromMs }: Period) => keyFor(key, `result ${unit} ${fromMs}`)
+/** A run that agrees in a context which the results so far do not allow adds the next version, which allows more. */
+export const resultAt = (key: Sha256Hex, { unit, fromMs }: Period, version: number) =>
+  keyFor(key, `result ${unit} ${fromMs} ${version}`)
+/** Each further version ignores at least one more input of the context. */
+export const RESULT_VERSIONS_MAX = 32
+
+/** A piece of a large output has an entry of its own, so that no step has to hold the whole file. */
+export const pieceAt = (key: Sha256Hex, digest: Sha256Hex) => keyFor(key, `piece ${digest}`)
+export const isPieceEntry = fields({ digest: isKey })
+
+const isStoredPiece = fields({
+  /** Where it belongs in its file. */
+  position: count,
+  size: count,
+  /** The output that has the bytes, and where. That belongs to the result, or else to the piece's entry with this digest. */
+  output: text,
+  offset: count,
+  digest: added(isKey),
+})
+export type StoredPiece = Shaped<typeof isStoredPiece>
 
 const isStoredEffect = fields({
   kind: isEffectKind,
   path: isCommandPath,
   mode: isMode,
   target: cleanText,
-  /** The output of the result that has the bytes, and where. */
-  bytes: added(fields({ output: text, offset: count, size: count })),
+  /** Orders the times of the paths, from 1. 0 if the effect leaves none. */
+  rank: countUpTo(2 * INPUTS_MAX),
+  file: added(fields({ size: count, head: text, pieces: many(isStoredPiece) })),
 })
 export type StoredEffect = Shaped<typeof isStoredEffect>
 
 export const isResultEntry = fields({
   /** Covers the effects and the messages. */
   digest: isKey,
+  context: fields({ ignored: many(cleanText), digest: isKey }),
   /** In the order in which they are carried out. */
   effects: many(isStoredEffect),
   prints: many(isPrint),
@@ -60,11 +93,16 @@ export const isResultEntry = fields({
   innerPeers: many(text),
   /** Whether its outputs are private for a reason that its inputs do not show. */
   isPrivate: flag,
+  /** Whether an unobserved step has had a part in its inputs. */
+  hasUnknownOrigin: flag,
 })
 export type ResultEntry = Shaped<typeof isResultEntry>
 
-/** Holds the contents that have no output of their own. */
-const REST = 'rest'
+/**
+ * Holds the contents that have no output of their own. It begins with its name, because the cache takes an output that begins
+ * with zeros or like a truncated object for damaged.
+ */
+export const REST = 'rest'
 /** The largest files get outputs of their own, so that they share their blobs with the results of compiles. */
 const OWN_OUTPUTS = Array.from({ length: OUTPUTS_MAX - 2 }, (_, at) => `${at}`)
 export const OUTPUT_NAMES = [COMMAND_ENTRY_NAME, REST, ...OWN_OUTPUTS]
@@ -83,20 +121,19 @@ export function entryIn<T>(shape: Shape<T>, { outputs }: CompileResult): T | und
   return shape(entry) ? entry : undefined
 }
 
-/** Spreads the contents of any number of files over the outputs of one result. */
-export function packContents(contents: ReadonlyMap<string, Uint8Array>): {
+/** Spreads any number of pieces over the outputs of one result. */
+export function packContents<Key>(contents: ReadonlyMap<Key, Uint8Array>): {
   readonly outputs: ReadonlyMap<string, Uint8Array>
-  readonly places: ReadonlyMap<string, StoredEffect['bytes']>
+  readonly places: ReadonlyMap<Key, Pick<StoredPiece, 'output' | 'offset'>>
 } {
   const outputs = new Map<string, Uint8Array>()
-  const places = new Map<string, StoredEffect['bytes']>()
-  // The cache takes an output that begins with zeros or like a truncated object for damaged.
+  const places = new Map<Key, Pick<StoredPiece, 'output' | 'offset'>>()
   const rest: Uint8Array[] = [Buffer.from(REST)]
   let offset = REST.length
-  for (const [path, bytes] of [...contents].sort(([, one], [, other]) => other.length - one.length)) {
+  for (const [key, bytes] of [...contents].sort(([, one], [, other]) => other.length - one.length)) {
     const output = OWN_OUTPUTS[outputs.size]
     const isOwn = output !== undefined && bytes.length >= OWN_OUTPUT_MIN_BYTES && !isDamagedExtraOutput(output, bytes)
-    places.set(path, isOwn ? { output, offset: 0, size: bytes.length } : { output: REST, offset, size: bytes.length })
+    places.set(key, isOwn ? { output, offset: 0 } : { output: REST, offset })
     if (isOwn) outputs.set(output, bytes)
     else offset += rest[rest.push(bytes) - 1]?.length ?? 0
   }

@@ -1,13 +1,15 @@
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import type { Call } from '../../execution/calls/call.ts'
+import { stateInContext } from './context.ts'
 import { readsElsewhere, readsProtectedFile } from './destinations.ts'
 import type { ListEntry } from './entries.ts'
 import type { InnerFacts } from './inner-calls.ts'
 import { FACTS, keyOf, MAY_HOLD_DATE, OF_THIS_MACHINE } from './inputs.ts'
 import type { Outcome } from './messages.ts'
-import { CALENDAR, countsOnlyIfNamed, NATIVE_PROCESSOR, type NamedVariables, namedInText } from './named-variables.ts'
+import { CALENDAR, isOfContext, NATIVE_PROCESSOR, type NamedVariables, namedInText } from './named-variables.ts'
+import { secretsIn } from './output-search.ts'
 import { hasUsedCalendar } from './periods.ts'
-import { holdsSecret, holdsYear, namesMachine, type Refusal, type RunOutputs } from './run-outputs.ts'
+import type { Refusal, RunOutputs } from './run-outputs.ts'
 
 /** A run that the tracer has seen to its end, and whose outputs have been read. */
 export interface ObservedRun {
@@ -28,29 +30,33 @@ const FOR_MESSAGES = ['t', 'w', 'vTERM', 'vCOLORTERM', 'vCOLUMNS']
 export async function identifyRun(
   variables: NamedVariables,
   looked: ListEntry | undefined,
-  { outcome, call: { env }, directories, states: ofPaths, inner, outputs, endedMs }: ObservedRun,
+  { outcome, call: { env }, directories, states: ofPaths, inner, outputs }: ObservedRun,
 ): Promise<(ListEntry & { readonly key: Sha256Hex; readonly isSecret: boolean }) | Refusal> {
-  const values = [...env].flatMap(([name, value]) => (countsOnlyIfNamed(name) ? [] : value)) // One may be a script.
+  const values = [...env].flatMap(([name, value]) => (isOfContext(name) ? [] : value)) // One may be a script.
   const named = new Set(namedInText([...outcome.argv, ...values, ...outcome.edited].join(' ')))
   for (const path of outcome.read) {
     const names = await variables.inFile(path, ofPaths.get(`f${path}`) ?? path)
     if (names === undefined) return { reason: 'changed', cause: path }
     for (const name of names) named.add(name)
   }
-  const counted = [...named].filter(countsOnlyIfNamed)
+  const counted = [...named].filter(isOfContext)
   const others = new Set([...inner.inputs, ...counted.map((name) => `v${name}`)])
   if (inner.keys.length > 0 && outcome.prints.length > 0) for (const input of FOR_MESSAGES) others.add(input)
-  if (named.has(CALENDAR) || hasUsedCalendar([...ofPaths.keys()], env) || holdsYear(outputs, endedMs))
-    others.add(MAY_HOLD_DATE)
-  if (named.has(NATIVE_PROCESSOR) || namesMachine(outputs, outcome)) others.add(OF_THIS_MACHINE)
+  if (named.has(CALENDAR) || hasUsedCalendar([...ofPaths.keys()], env) || outputs.holdsYear) others.add(MAY_HOLD_DATE)
+  if (named.has(NATIVE_PROCESSOR) || outputs.namesMachine) others.add(OF_THIS_MACHINE)
+  if (named.has('HOSTNAME')) others.add('mhost') // bash sets it without exporting it.
 
   const states = new Map(ofPaths)
   for (const input of others) {
     const [fact, value] = [FACTS.find((each) => each === input), env.get(input.slice(1))]
-    states.set(input, fact ? outcome.facts[fact] : value === undefined ? '' : `=${value}`)
+    if (input.startsWith('v')) states.set(input, value === undefined ? '' : `=${value}`)
+    else states.set(input, fact ? outcome.facts[fact] : (stateInContext(outcome.context, input) ?? ''))
   }
   const inputs = [...states.keys()].sort()
-  const isSecret = holdsSecret(outputs, outcome, env, named) || readsProtectedFile(ofPaths, outcome.umask)
+  const isSecret =
+    outputs.holdsSecret ||
+    [...secretsIn(env).keys()].some((name) => named.has(name)) ||
+    readsProtectedFile(ofPaths, outcome.umask)
   const staysHere =
     isSecret || inner.staysHere || others.has(OF_THIS_MACHINE) || readsElsewhere(ofPaths, directories, env.get('HOME'))
   // The plan of a compile that misses looks at a few more paths than that of a hit, yet their runs have to get one key.

@@ -11,6 +11,7 @@ import type { Dependencies } from '../../inputs/dependencies.ts'
 import { type LocalAnswerComponents, type NotedPlan, planAgain } from '../../repeats/local-answer.ts'
 import { RecordWriter } from '../../repeats/record-writer.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
+import { ASKS_ABOUT_STDIN } from './command-constants.ts'
 import { MAY_HOLD_DATE, OF_THIS_MACHINE } from './inputs.ts'
 import { isSessionVariable } from './named-variables.ts'
 
@@ -26,6 +27,7 @@ export interface InnerFacts {
   readonly peers: readonly string[]
   readonly isPrivate: boolean
   readonly staysHere: boolean
+  readonly asksAboutStdin: boolean
 }
 
 /** These cannot be mistaken for inputs. */
@@ -41,6 +43,7 @@ export function innerFacts(learned: readonly string[]): InnerFacts {
     peers: valuesOf(ITEMS.peer),
     isPrivate: items.includes(ITEMS.isPrivate),
     staysHere: items.includes(ITEMS.staysHere),
+    asksAboutStdin: items.includes(ASKS_ABOUT_STDIN),
   }
 }
 

@@ -9,9 +9,11 @@ import { COMMAND_PATHS_MAX } from './command-constants.ts'
 // An input is a letter, and a real path or a variable's name if its kind has one. native/states.c finds its state.
 //
 //   p  what kind of thing is at a path, with a file's mode or a symlink's target
-//   f  the same, with a file's contents or a directory's mode
+//   f  the same, with the owner, and a file's contents or a directory's mode
 //   r  whether there is nothing, or a file that a compiler would simply replace
 //   n  the names in a directory, with their types
+//   x  a path's extended attributes
+//   m  a fact about the machine that is otherwise part of the context, such as `mhost`
 //   v  a variable's value
 //   t  which of stdout and stderr are terminals, and `w` for the width
 //   s  whether the two streams are one file, or the null device
@@ -23,24 +25,26 @@ export const FACTS = ['t', 'w', 's', 'c', 'h', 'd'] as const
 export const MAY_HOLD_DATE = 'd'
 export const OF_THIS_MACHINE = 'h'
 
-/** A path has at most two inputs. */
-export const INPUTS_MAX = 2 * COMMAND_PATHS_MAX + 1024
+/** A path has at most three inputs. */
+export const INPUTS_MAX = 3 * COMMAND_PATHS_MAX + 1024
 
-/** Reading a file of the kernel could block, or never end. */
 export function isCommandPath(value: unknown): value is string {
-  return cleanText(value) && (value === '/' || isNormalPath(value)) && !isOfKernel(value)
+  return cleanText(value) && isPlainPath(value) && !isOfKernel(value)
 }
 
+function isPlainPath(path: string): boolean {
+  return path === '/' || isNormalPath(path)
+}
+
+/** Reading a file of the kernel could block, or never end. */
 function isInput(value: unknown): value is string {
   if (!cleanText(value)) return false
-  return hasPath(value) ? isCommandPath(value.slice(1)) : /^v\w+$/.test(value) || FACTS.some((fact) => fact === value)
+  if (value.startsWith('p')) return isPlainPath(value.slice(1))
+  if (/^[frnx]/.test(value)) return isCommandPath(value.slice(1))
+  return /^[vm]\w+$/.test(value) || FACTS.some((fact) => fact === value)
 }
 
 export const isInputList = list(isInput, INPUTS_MAX)
-
-function hasPath(input: string): boolean {
-  return /^[pfrn]/.test(input)
-}
 
 /** The paths of the inputs of these kinds. */
 export function pathsAmong(inputs: Iterable<string>, kinds: string): readonly string[] {
@@ -55,7 +59,8 @@ export function keyOf(name: Sha256Hex, inputs: readonly string[], states: Readon
 /** The innermost directories that hold an input or were listed. */
 export function foldersOf(inputs: readonly string[]): readonly string[] {
   const folders = new InputFolders()
-  folders.addFolders(pathsAmong(inputs, 'pfr').map((path) => folderOf(path) || '/'))
+  const paths = pathsAmong(inputs, 'pfr').filter((path) => !isOfKernel(path))
+  folders.addFolders(paths.map((path) => folderOf(path) || '/'))
   folders.addFolders(pathsAmong(inputs, 'n'))
   return folders.innermostFolders()
 }

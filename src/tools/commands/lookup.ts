@@ -5,8 +5,21 @@ import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
 import type { CommandComponents } from './components.ts'
+import { meetsCondition } from './context.ts'
 import { type BuildDirectories, callOfCommand, isInAny, originsOf, sharingOf } from './destinations.ts'
-import { entryIn, isList, isResultEntry, listAt, OUTPUT_NAMES, type ResultEntry, resultAt, runAt } from './entries.ts'
+import {
+  entryIn,
+  isList,
+  isPieceEntry,
+  isResultEntry,
+  listAt,
+  OUTPUT_NAMES,
+  pieceAt,
+  RESULT_VERSIONS_MAX,
+  type ResultEntry,
+  resultAt,
+  runAt,
+} from './entries.ts'
 import { MAY_HOLD_DATE } from './inputs.ts'
 import type { CommandQuery } from './messages.ts'
 import { ALWAYS, offsetsOf, type Period, periodsAt } from './periods.ts'
@@ -50,23 +63,48 @@ export async function lookUpCommand(
   const list = lists.length === 0 ? { inputs: [], staysHere: false } : readListRecord(components, lists.at(-1))
   if (list === undefined) return false
   const periods = lists.length === 0 ? [] : periodsOf(list.inputs, query, clock.wallTime())
-  const local = periods.filter((period) => cache.has(resultAt(looked, period)))
-  const sharing = (list.staysHere ? undefined : sharingOf(components, call, list.inputs)) ?? NOT_SHARED
+  const local = periods.filter((period) => cache.has(resultAt(looked, period, 0)))
+  const sharing = (list.staysHere ? undefined : sharingOf(components, call, list)) ?? NOT_SHARED
   const states = statesOf(components, [listAt(looked)])
   const findList = () => findEntry(components, listAt(looked), isList, sharing)
   const nextList = local.length === 0 ? findList() : undefined
-  const candidates = local.length === 0 ? periods : local.slice(0, 1)
-  const results = await Promise.all(
-    candidates.map((period) => findEntry(components, resultAt(looked, period), isResultEntry, sharing)),
-  )
+  const candidates = local.length === 0 ? periods : local
+  const results = await Promise.all(candidates.map((period) => findResult(components, query, period, sharing)))
   const directories = components.directories.of(query, call)
-  for (const [at, found] of results.entries()) {
-    const period = candidates[at]
-    if (found === undefined || period === undefined || !staysWithin(found.entry, directories)) continue
-    if (await recordResult(components, looked, { ...found, period, inputs: list.inputs })) return true
+  for (const found of results) {
+    if (found === undefined || !staysWithin(found.entry, directories)) continue
+    if (await recordResult(components, looked, { ...found, inputs: list.inputs, sharing })) return true
   }
   const next = await (nextList ?? findList())
   return next !== undefined && writeListRecord(components, looked, states, next.entry)
+}
+
+interface FoundResult extends Found<ResultEntry> {
+  readonly period: Period
+  readonly version: number
+}
+
+/** The first version that allows the command's context, from the latest one on this machine on. */
+async function findResult(
+  components: CommandComponents,
+  { looked, context }: CommandQuery,
+  period: Period,
+  sharing: Sharing,
+): Promise<FoundResult | undefined> {
+  const first = Math.max(nextVersion(components, looked, period) - 1, 0)
+  for (let version = first; version < RESULT_VERSIONS_MAX; version += 1) {
+    const found = await findEntry(components, resultAt(looked, period, version), isResultEntry, sharing)
+    if (found === undefined || meetsCondition(context, found.entry.context))
+      return found && { ...found, period, version }
+  }
+  return undefined
+}
+
+/** The first version of a result that this machine lacks. */
+export function nextVersion({ cache }: CommandComponents, key: Sha256Hex, period: Period): number {
+  let version = 0
+  while (version < RESULT_VERSIONS_MAX && cache.has(resultAt(key, period, version))) version += 1
+  return version
 }
 
 /** A result from another machine could name any file. */
@@ -80,10 +118,10 @@ function staysWithin({ effects }: ResultEntry, directories: readonly string[]): 
 export async function recordResult(
   components: CommandComponents,
   name: Sha256Hex,
-  found: Found<ResultEntry> & { readonly period: Period; readonly inputs: readonly string[] },
+  found: FoundResult & { readonly inputs: readonly string[]; readonly sharing: Sharing },
 ): Promise<boolean> {
   const { cache, localStore, clock } = components
-  const { key, entry, result, period, inputs } = found
+  const { key, entry, result, period, version, inputs, sharing } = found
   const madeAt = localStore.results.find(key)?.createdAt ?? clock.wallTime()
   const isWithdrawn =
     entry.innerKeys.some((inner) => localStore.rules.ruledAt(inner as ActionKey) > madeAt) ||
@@ -91,12 +129,17 @@ export async function recordResult(
   if (isWithdrawn) cache.overrule(key, undefined, NOT_SHARED)
   if (isWithdrawn) return false
   const firstRun = runAt(name, inputs.includes(MAY_HOLD_DATE) ? entry.digest : '')
+  const earlier = Array.from({ length: version }, (_, at) => resultAt(name, period, at))
+  const pieces = entry.effects.flatMap(({ file }) => file?.pieces.flatMap(({ digest }) => digest ?? []) ?? [])
   const summary = {
-    ...originsOf(inputs),
+    ...originsOf(inputs, entry.hasUnknownOrigin),
     cpuMs: result.costMs ?? 0,
-    entries: [key, firstRun],
+    entries: [key, firstRun, ...earlier, ...pieces.map((digest) => pieceAt(name, digest))],
+    innerKeys: entry.innerKeys,
     isPrivate: entry.isPrivate,
   }
   const states = statesOf(components, [key, ...entry.innerKeys])
-  return writeResultRecord(components, name, { entry, result, summary, period, states })
+  const findPiece = async (digest: Sha256Hex) =>
+    (await findEntry(components, pieceAt(name, digest), isPieceEntry, sharing))?.result
+  return writeResultRecord(components, name, { entry, result, findPiece, summary, period, states })
 }

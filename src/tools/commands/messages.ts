@@ -19,11 +19,12 @@ import { COMMAND_REASONS } from '../../execution/calls/command-log.ts'
 import { COMMAND_RECORDS_MAX } from './command-constants.ts'
 import { INPUTS_MAX } from './inputs.ts'
 
-// The command runner sends three queries as JSON, and appends reports to the file that launchers use for their hits.
+// The command runner sends four queries as JSON, and appends reports to the file that launchers use for their hits.
 //
 //   command-lookup      has the node write the record for a key. The answer tells whether there is one.
 //   command-inner-call  asks what a compiler call has read; see inner-calls.ts.
 //   command-ended       describes a successful run. It is answered when the node has read the outputs.
+//   command-answer      asks again for an answer that was not ready; see slow-answers.ts.
 
 export const isKey = (value: unknown): value is Sha256Hex => text(value) && isSha256(value)
 export const many = <T>(item: Shape<T>) => list(item, 2 * INPUTS_MAX)
@@ -37,6 +38,8 @@ const isAboutCommand = fields({
   lists: list(isKey, COMMAND_RECORDS_MAX),
   /** Whether it has a record of the kind `paused`. */
   isPaused: flag,
+  /** No file that it writes has an earlier time. */
+  writesFromMs: amount,
   /** The start of its command line. */
   command: text,
   cwd: cleanText,
@@ -45,10 +48,11 @@ const isAboutCommand = fields({
 })
 export type AboutCommand = Shaped<typeof isAboutCommand>
 
-export const isLookup = both(isAboutCommand, fields({ directories: texts, utcOffset: text }))
+export const isLookup = both(isAboutCommand, fields({ context: texts, directories: texts, utcOffset: text }))
 export type CommandQuery = Shaped<typeof isLookup>
 
-export const isEffectKind = word('remove', 'directory', 'file', 'append', 'symlink', 'mode', 'touch')
+/** `file` puts a new file at the path, and `overwrite` writes into the one that is there. */
+export const isEffectKind = word('remove', 'directory', 'file', 'overwrite', 'append', 'symlink', 'mode', 'touch')
 export const isMode = countUpTo(0o7777)
 export const isPrint = fields({
   stream: (value): value is 1 | 2 => value === 1 || value === 2,
@@ -61,12 +65,17 @@ const isSeenEffect = fields({
   /** Of a symlink. */
   target: cleanText,
   mode: isMode,
-  /** What the command has written lies between these. */
-  offset: count,
   size: count,
-  writtenMs: number,
+  /** What the command has written, without holes. */
+  ranges: many(fields({ start: count, end: count })),
+  /** Orders the times of the effects. */
+  writtenNs: number,
 })
 export type SeenEffect = Shaped<typeof isSeenEffect>
+
+export function hasContents({ kind }: Pick<SeenEffect, 'kind'>): boolean {
+  return kind === 'file' || kind === 'overwrite' || kind === 'append'
+}
 
 export const isOutcome = both(
   isLookup,
@@ -79,6 +88,14 @@ export const isOutcome = both(
     inputs: texts,
     /** Whether the last list has all of those, and they had the same states during the lookup. */
     isCovered: flag,
+    /** A quick command is not cached. It is reported for the privacy of its outputs. */
+    isQuick: flag,
+    /** Whether an output has a time, an owner or a link that no hit could give it. Only a quick command is reported then. */
+    hasSpecialOutput: flag,
+    /** Whether it has a record of the kind `quick`. */
+    isKnownAsQuick: flag,
+    /** The files among its inputs as they were, with the times of their last write and change. */
+    stamps: many(fields({ path: cleanText, size: count, timesMs: list(number, 2) })),
     /** The files that it has opened or started itself, and has not changed. */
     read: texts,
     /** The former contents of the texts that it has read and changed, in ASCII. */
@@ -112,13 +129,16 @@ const isHit = fields({
   /** The entries and blobs of the cache that it uses. */
   entries: many(isKey),
   blobs: many(isKey),
+  /** The results of its compiles, which are needed again when it next has to run. */
+  innerKeys: many(isKey),
   /** What its outputs inherit their privacy from. */
   folders: texts,
   files: texts,
   isPrivate: flag,
-  /** `head` is the digest of an output's first bytes. Without it, `file` has the contents. */
-  outputs: many(fields({ name: text, bytes: count, head: added(text), file: added(text) })),
+  /** `head` is the digest of an output's first bytes. */
+  outputs: many(fields({ name: text, bytes: count, head: text })),
 })
 export type ReportedHit = Shaped<typeof isHit>
 
+/** A report with neither part says that the command is about to run. */
 export const isReport = both(isAboutCommand, fields({ ran: added(isRun), hit: added(isHit) }))

@@ -4,15 +4,14 @@ import { getOrInsert } from '../../base/collections/memoize.ts'
 import { namesProcessor } from '../shared/observed/processor.ts'
 import { SESSION_VARIABLES, SHELL_VARIABLES } from './command-constants.ts'
 
-// Shells and interpreters copy the whole environment, so nobody can see which variables a command uses. But to use one, it
-// has to have the name: in its arguments, in a script, or in a program or library.
+// Shells and interpreters copy the whole environment, so nobody can see which variables a command uses. A name in its arguments,
+// a script, a program or a library is a sign that it does. Finding none proves nothing; see context.ts.
 
-const alternatives = (patterns: readonly string[]) =>
-  patterns.map((each) => each.replace('*', '[A-Z0-9_]{0,64}')).join('|')
+const alternatives = (patterns: readonly string[]) => patterns.map((each) => each.replace('*', '\\w{0,64}')).join('|')
 const OF_SESSION = new RegExp(`^(?:${alternatives(SESSION_VARIABLES)})$`)
 /** A name may begin anywhere, because linkers merge a string with another one's end. Longer names go first. */
 const IN_PROGRAM = new RegExp(alternatives(SESSION_VARIABLES.toSorted((a, b) => b.length - a.length)), 'g')
-const IN_TEXT = /\b[A-Z][A-Z0-9_]{2,80}\b|-m(?:arch|cpu|tune)=native\b|\bgmtime\b|\bTZ=["']?[:/]/g
+const IN_TEXT = /\b[A-Z][A-Z0-9_]\w{1,79}\b|-m(?:arch|cpu|tune)=native\b|\bgmtime\b|\bTZ=["']?[:/]/g
 
 /** Stands among the names for an option that makes a compiler ask the processor. */
 export const NATIVE_PROCESSOR = 'native'
@@ -24,7 +23,7 @@ export function isSessionVariable(name: string): boolean {
   return OF_SESSION.test(name)
 }
 
-export function countsOnlyIfNamed(name: string): boolean {
+export function isOfContext(name: string): boolean {
   return isSessionVariable(name) || SHELL_VARIABLES.includes(name)
 }
 
@@ -32,10 +31,10 @@ export function isSecretName(name: string): boolean {
   return /TOKEN|SECRET|PASSW|PASSPHRASE|CREDENTIAL|(?:^|_)KEY(?:$|_)/i.test(name)
 }
 
-/** The variables of interest that a text names: those that count only then, and secrets. */
+/** The variables of interest that a text names: those of the context, and secrets. */
 export function namedInText(text: string): readonly string[] {
   const words = [...new Set(text.match(IN_TEXT))]
-  const names = words.filter((word) => countsOnlyIfNamed(word) || isSecretName(word))
+  const names = words.filter((word) => isOfContext(word) || (isSecretName(word) && !/[a-z]/.test(word)))
   const usesCalendar = words.some((word) => word === 'gmtime' || word.startsWith('TZ='))
   return [...names, ...(namesProcessor(words) ? [NATIVE_PROCESSOR] : []), ...(usesCalendar ? [CALENDAR] : [])]
 }
@@ -63,7 +62,7 @@ export class NamedVariables {
 
   /** `state` identifies the file's contents. Undefined if it cannot be read any longer. */
   async inFile(path: string, state: string): Promise<readonly string[] | undefined> {
-    if (state.endsWith('unreadable')) return []
+    if (state.includes('unreadable')) return []
     const names = await getOrInsert(this.#byState, state, () => search(path).catch(() => undefined))
     if (names === undefined) this.#byState.delete(state)
     return names

@@ -9,25 +9,27 @@ import type { CompileResult } from '../../cache/compile-result.ts'
 import { type ActionKey, asBlobDigest, blobDigest } from '../../cache/digest.ts'
 import { EVERY_RESULT, ruleName } from '../../cache/result-rules.ts'
 import type { BlobStore, CheckableFile } from '../../cache/store/blob-store.ts'
-import { headDigestOf } from '../../execution/privacy/file-parts.ts'
 import { Dependencies } from '../../inputs/dependencies.ts'
 import type { NodeState } from '../../inputs/node-state.ts'
 import { RecordWriter } from '../../repeats/record-writer.ts'
 import { EFFECT_KINDS, RECORD_KINDS } from './command-constants.ts'
-import type { ListEntry, ResultEntry, StoredEffect } from './entries.ts'
-import type { ReportedHit, ReportedRun } from './messages.ts'
+import { type ListEntry, REST, type ResultEntry, type StoredPiece } from './entries.ts'
+import { hasContents, type ReportedHit, type ReportedRun } from './messages.ts'
 import { ALWAYS, type Period } from './periods.ts'
 
 // The command runner reads these records beside those of compiler calls. Each is named by a key. It has a CRC-32 of that name
 // and the rest, the period in which it holds, slots of the node's state with their values, its kind, and then:
 //
 //   list        a block of inputs, and a flag that only the node reads
-//   result      a block of paths that must not exist, the summary for the report of a hit, and the effects
+//   result      a block of the inputs that it ignores in the context and the digest of the others, a block of paths that must
+//               not exist, the summary for the report of a hit, and the effects
 //   unobserved  an empty text, and the summary for the report
 //   paused      the same for a command that is still looked up. The text may be a key at which it is observed after all.
+//   quick       the same for a command that is observed, but not looked up
 //
-// An effect has a kind, a path, a mode, a block of bytes, and the path of a blob. If that is not empty, its size and CRC-32
-// follow, and it has the bytes. For a message, the mode is the descriptor.
+// An effect has a kind, a path, a symlink's target, a mode, a rank, a size and a block of pieces. For a message, the mode is the
+// descriptor. A piece has a position, a block of bytes, and the path of a blob. If that is not empty, its size and CRC-32
+// follow, and the offset from which on it has the bytes.
 
 export interface CommandRecordsComponents {
   readonly records: Pick<CallRecords, 'read' | 'replace'>
@@ -100,7 +102,7 @@ export function unobservedName(name: Sha256Hex): Sha256Hex {
 }
 
 export interface Unobserved {
-  readonly kind: 'unobserved' | 'paused'
+  readonly kind: 'unobserved' | 'paused' | 'quick'
   readonly untilMs: number
   /** Says why. */
   readonly run: ReportedRun
@@ -126,6 +128,8 @@ export function writeUnobservedRecord(
 export interface RecordedResult extends Validity {
   readonly entry: ResultEntry
   readonly result: CompileResult
+  /** Gets the entry of a piece that is stored apart. */
+  readonly findPiece: (digest: Sha256Hex) => Promise<CompileResult | undefined>
   readonly summary: Omit<ReportedHit, 'outputs' | 'blobs'>
 }
 
@@ -135,63 +139,62 @@ export async function writeResultRecord(
   name: Sha256Hex,
   recorded: RecordedResult,
 ): Promise<boolean> {
-  const { entry, result, summary } = recorded
-  const sources = new Map<StoredEffect, Source>()
+  const { entry, result, findPiece, summary } = recorded
+  if (entry.effects.some((effect) => hasContents(effect) && effect.file === undefined)) return false
+  const sources = new Map<StoredPiece, Source>()
   const contents = new Map<string, Content>(result.outputs)
-  for (const effect of entry.effects) {
-    const source = effect.bytes && (await sourceOf(components, contents, effect.bytes))
-    if (source !== undefined) sources.set(effect, source)
-    else if (effect.kind === 'file' || effect.kind === 'append') return false
+  for (const piece of entry.effects.flatMap(({ file }) => file?.pieces ?? [])) {
+    const outputs = piece.digest === undefined ? contents : new Map((await findPiece(piece.digest))?.outputs)
+    const source = await sourceOf(components, outputs, piece)
+    if (source === undefined) return false
+    sources.set(piece, source)
   }
-  const outputs = Array.from(sources, ([{ path }, { size, head, blob }]) => ({
-    name: path,
-    bytes: size,
-    ...(head === undefined ? { file: blob?.path } : { head }),
-  }))
-  const blobs = [...sources.values()].flatMap(({ digest }) => digest ?? [])
+  const outputs = entry.effects.flatMap(({ path, file }) =>
+    file ? { name: path, bytes: file.size, head: file.head } : [],
+  )
+  const blobs = [...sources.values()].flatMap(({ blob }) => blob?.digest ?? [])
   return write(components, name, recorded, (writer) => {
-    writer.u8(RECORD_KINDS.result).texts(entry.temporary)
-    writer.text(`"hit":${JSON.stringify({ ...summary, outputs, blobs })}`)
-    for (const effect of entry.effects) {
-      const { inline = new Uint8Array(), blob, size = 0 } = sources.get(effect) ?? {}
-      writer.u8(EFFECT_KINDS[effect.kind]).text(effect.path).u32(effect.mode)
-      writer.block(() => (effect.kind === 'symlink' ? writer.text(effect.target) : writer.bytes(inline)))
+    const addPiece = (position: number, { inline = new Uint8Array(), blob }: Source = {}) => {
+      writer.double(position).block(() => writer.bytes(inline))
       if (blob === undefined) writer.text('')
-      else writer.text(blob.path).u32(size).u32(blob.crc32)
+      else writer.text(blob.path).u32(blob.size).u32(blob.crc32).u32(blob.offset)
     }
-    for (const { stream, hex } of entry.prints)
+    writer.u8(RECORD_KINDS.result).texts(entry.context.ignored).text(entry.context.digest).texts(entry.temporary)
+    writer.text(`"hit":${JSON.stringify({ ...summary, outputs, blobs })}`)
+    for (const { kind, path, target, mode, rank, file } of entry.effects) {
+      writer.u8(EFFECT_KINDS[kind]).text(path).text(target).u32(mode).u32(rank)
       writer
-        .u8(EFFECT_KINDS.print)
-        .text('')
-        .u32(stream)
-        .block(() => writer.hex(hex))
-        .text('')
+        .double(file?.size ?? 0)
+        .block(() => file?.pieces.map((piece) => addPiece(piece.position, sources.get(piece))))
+    }
+    for (const { stream, hex } of entry.prints) {
+      writer.u8(EFFECT_KINDS.print).text('').text('').u32(stream).u32(0)
+      writer.double(0).block(() => addPiece(0, { inline: Buffer.from(hex, 'hex') }))
+    }
   })
 }
 
-/** Where the command runner finds the bytes of a file. */
+/** Where the command runner finds the bytes of a piece. */
 interface Source {
-  readonly size: number
   readonly inline?: Uint8Array
-  readonly blob?: CheckableFile
-  readonly digest?: Sha256Hex
-  readonly head?: string
+  readonly blob?: CheckableFile & { readonly digest: Sha256Hex; readonly size: number; readonly offset: number }
 }
 
 async function sourceOf(
   { blobs }: CommandRecordsComponents,
   contents: Map<string, Content>,
-  { output, offset, size }: NonNullable<StoredEffect['bytes']>,
+  { output, offset, size }: StoredPiece,
 ): Promise<Source | undefined> {
   const content = contents.get(output)
   if (content === undefined || offset + size > content.length) return undefined
-  if (isInStore(content) && size === content.length) return { size, blob: content.file, digest: content.digest }
+  const isAlone = offset <= REST.length && offset + size === content.length
+  if (isAlone && isInStore(content))
+    return { blob: { ...content.file, digest: content.digest, size: content.length, offset } }
   const whole = bytesOf(content)
   contents.set(output, whole)
-  const bytes = whole.subarray(offset, offset + size)
-  const head = headDigestOf(bytes)
-  if (size <= INLINE_MAX_BYTES) return { size, inline: bytes, head }
+  if (size <= INLINE_MAX_BYTES) return { inline: whole.subarray(offset, offset + size) }
+  const bytes = isAlone ? whole : whole.subarray(offset, offset + size)
   const digest = asBlobDigest(blobDigest(bytes))
-  const blob = (await blobs.write(digest, bytes)) ? blobs.checkable(digest, crc32(bytes)) : undefined
-  return blob && { size, blob, digest, head }
+  const file = (await blobs.write(digest, bytes)) ? blobs.checkable(digest, crc32(bytes)) : undefined
+  return file && { blob: { ...file, digest, size: bytes.length, offset: bytes.length - size } }
 }

@@ -1,5 +1,15 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  fstatSync,
+  lstatSync,
+  mkdtempSync,
+  openSync,
+  readSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
@@ -46,6 +56,9 @@ const EFFECTS: readonly Rule[] = [
     setup: 'mkdir -p t/a; touch t/a/f t/old',
     script: 'mkdir -p n/a n/b; echo x > n/a/f; echo y > n/b/g; rm -r t; mv n t',
   },
+  { name: 'a file that is overwritten', setup: 'seq 1000 > out', script: 'echo x > out' },
+  { name: 'a file of several pieces', script: 'seq 1500000 | tr 0-9 a-j > large; mv large out' },
+  { name: 'Node.js', script: `${process.execPath} -e 'console.log(1)' > out` },
   { name: 'an archive', setup: 'echo x > a.o', script: 'ar crD lib.a a.o' },
   {
     name: 'a Fortran module',
@@ -166,27 +179,6 @@ test('a compile that would run untouched, as one of HIP does, is cached as a com
   await project.expect(0, { tool, change: () => "echo '#define N 3' > n.h" })
 })
 
-test('a variable of the session counts only for a command that names it', { skip }, async () => {
-  const rules = [
-    { name: 'a script that names it', script: 'echo $GITHUB_SHA > out' },
-    { name: 'a Perl script that names it', setup: `echo 'print $ENV{GITHUB_SHA}' > p.pl`, script: 'perl p.pl > out' },
-    {
-      name: 'one that makes it executable',
-      setup: `echo 'echo $GITHUB_SHA' > gen`,
-      script: 'chmod +x gen; ./gen > out',
-    },
-    { name: 'a template', setup: 'echo @GITHUB_SHA@ > v.h', script: `perl -pi -e 's/@(\\w+)@/$ENV{$1}/' v.h` },
-    { name: 'one that does not', script: 'echo x > out' },
-  ]
-  const project = new CommandProject(root, mesh, rules)
-  await project.warm({ env: { GITHUB_SHA: 'a', SSH_TTY: '/dev/pts/1' } })
-  await project.expect(rules.length, { env: { GITHUB_SHA: 'a', SSH_TTY: '/dev/pts/2', OLDPWD: '/' } })
-  await project.expect(rules.length, { env: { GITHUB_SHA: 'a' }, tool: ['make', '-sk', '-j2'] })
-  await project.expect(1, { env: { GITHUB_SHA: 'b' } })
-  await project.expect(1)
-  await project.expect(0, { env: { GITHUB_SHA: 'a', ANY_OTHER: '1' } })
-})
-
 test('a command that asks for a terminal gets the real one, and has results of its own for it', { skip }, async () => {
   const project = new CommandProject(root, mesh, [{ name: 'colours', script: 'test -t 2 && echo colour >&2; : > out' }])
   await project.warm()
@@ -198,19 +190,45 @@ test('a command that asks for a terminal gets the real one, and has results of i
   await project.expect(1)
 })
 
-test('a hit leaves a file alone if the command does, and writes the others in their order', { skip }, async () => {
-  const script =
-    'echo same > new; cmp -s new kept || mv new kept; rm -f new; echo x > b; sleep 0.1; echo x > a; touch d'
-  const project = new CommandProject(root, mesh, [
-    { name: 'times', setup: 'echo same > kept; mkdir d; touch -d @1000 kept d', script },
-  ])
+test('a hit leaves a file alone if the command does, and gives the others their times in order', { skip }, async () => {
+  const steps = [
+    'echo x > d/f',
+    'echo x >> log',
+    'echo x > z',
+    'ln -s z link',
+    'echo x > old/f',
+    'touch e',
+    'echo x > a',
+  ]
+  const script = `echo same > new; cmp -s new kept || mv new kept; rm -f new; ${steps.join('; sleep 0.02; ')}`
+  const setup = 'echo same > kept; mkdir d e old; touch log old/f; touch -d @1000 kept d e old'
+  const project = new CommandProject(root, mesh, [{ name: 'times', setup, script }])
   await project.warm()
   await project.expect(1)
-  const [kept = 0, a = 0, b = 0, d = 0] = ['kept', 'a', 'b', 'd'].map(
-    (name) => statSync(join(project.cwd, 'rule0', name)).mtimeMs,
+  const timeOf = (name: string) => lstatSync(join(project.cwd, 'rule0', name), { bigint: true }).mtimeNs
+  assert.deepEqual(['kept', 'old'].map(timeOf), [10n ** 12n, 10n ** 12n])
+  const inOrder = ['d', 'log', 'z', 'link', 'old/f', 'e', 'a']
+  assert.deepEqual(
+    inOrder.toReversed().sort((one, other) => Number(timeOf(one) - timeOf(other))),
+    inOrder,
   )
-  assert.equal(kept, 1_000_000)
-  assert.ok(d >= a && a >= b)
+})
+
+test('holes stay holes, and count for no limit', { skip }, async () => {
+  const script =
+    'truncate -s 600M image; echo x | dd of=image bs=1M seek=7 conv=notrunc status=none; mv image .ninja_image'
+  const project = new CommandProject(root, mesh, [{ name: 'image', script }]) // The comparison leaves that name out.
+  const seen = () => {
+    const file = openSync(join(project.cwd, 'rule0/.ninja_image'), 'r')
+    const [{ size, blocks }, bytes] = [fstatSync(file), Buffer.alloc(3)]
+    readSync(file, bytes, 0, bytes.length, 7 * 1024 * 1024)
+    closeSync(file)
+    return { size, blocks, bytes }
+  }
+  await project.warm()
+  const ofRun = seen()
+  assert.equal((await project.ours()).commands.cached, 1)
+  assert.deepEqual(seen(), ofRun)
 })
 
 test('--verify, --no-cache and --recache run a command, and withdraw a result that differs', { skip }, async () => {

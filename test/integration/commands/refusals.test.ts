@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { mustRun } from '../../lab/command.ts'
+import { UNCACHED_COMMANDS_MAX } from '../../../src/execution/calls/command-log.ts'
+import { mustRun, runCommand } from '../../lab/command.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
 import { CommandProject, type Rule, waitForNextRun } from './command-project.ts'
@@ -25,10 +26,23 @@ after(async () => {
 const LEAKING = `echo 'void *malloc(unsigned long); int main(void) { for (int i = 0; i < 9; i++) malloc(7); }' > a.c; gcc -fsanitize=address a.c`
 const TRACER = `sed -n 's/^TracerPid:.//p' /proc/self/status`
 
+type Refused = Rule & { readonly reason: string }
+
 /** Each also has an output, so that only its own reason keeps it out of the cache. */
-const REFUSED: readonly (Rule & { readonly reason: string })[] = [
+const REFUSED: readonly Refused[] = [
   { name: 'a failure', reason: 'failed', script: 'echo broken >&2; exit 3' },
   { name: 'a signal', reason: 'failed', script: 'kill -TERM $$' },
+  { name: 'a killed step', reason: 'trouble', script: "(sh -c 'kill -KILL $$' | cat) 2> /dev/null" },
+  {
+    name: 'a lack of memory',
+    reason: 'trouble',
+    script: "(ulimit -v 50000; perl -e '$x = 1 x 1e9 . $$' || :) 2> /dev/null",
+  },
+  { name: 'free space', reason: 'outside-input', script: 'df . > /dev/null' },
+  { name: 'another process', reason: 'outside-input', script: 'test -d /proc/1 || :' },
+  { name: 'waiting input', reason: 'outside-input', script: "bash -c 'read -t 0 || :'" },
+  { name: 'the time of a new file', reason: 'special-output', setup: 'touch in', script: 'cp -p in copy' },
+  { name: 'a moved file', reason: 'special-output', setup: 'touch in', script: 'mv in moved' },
   { name: 'a write elsewhere', reason: 'writes-elsewhere', script: `echo x > ${elsewhere}/file` },
   { name: 'standard input', reason: 'outside-input', script: 'cat > copy' },
   { name: 'a file of the kernel', reason: 'outside-input', script: 'cat /proc/uptime > /dev/null' },
@@ -59,24 +73,28 @@ const REFUSED: readonly (Rule & { readonly reason: string })[] = [
 ]
 
 test('a command that cannot be cached works as it does plainly, and `hg why` has the reason', { skip }, async () => {
-  const rules = REFUSED.map((rule) => ({ ...rule, script: `echo x > out\n${rule.script}` }))
+  let printed = ''
+  for (let at = 0; at < REFUSED.length; at += UNCACHED_COMMANDS_MAX)
+    printed += await assertRefused(REFUSED.slice(at, at + UNCACHED_COMMANDS_MAX))
+  assert.equal(printed, '1\n1\n0\n', 'gdb and LeakSanitizer have worked, and the privileged program had no tracer')
+})
+
+/** Resolves to what the first build has printed. */
+async function assertRefused(refused: readonly Refused[]): Promise<string> {
+  const rules = refused.map((rule) => ({ ...rule, script: `echo x > out\n${rule.script}` }))
   const project = new CommandProject(root, mesh, rules)
   const { commands, outcome } = await project.expect(0)
-  for (const [at, { name, reason }] of REFUSED.entries()) {
+  for (const [at, { name, reason }] of refused.entries()) {
     const found = commands.uncached.find(({ command }) => command === `sh -e rule${at}.sh`)?.reason
     // Which of a program's many unusual calls comes first depends on its version.
     if (reason === 'any') assert.match(found ?? '', /^(?:unobservable|outside-input|side-effect)$/, name)
     else assert.equal(found, reason, name)
   }
-  assert.equal(
-    outcome.stdout,
-    '1\n1\n0\n',
-    'gdb and LeakSanitizer have worked, and the privileged program had no tracer',
-  )
   await waitForNextRun()
   await project.expect(0)
   await project.expect(0)
-})
+  return outcome.stdout
+}
 
 test('random bytes, a process ID and the time are never reused', { skip }, async () => {
   const scripts = ['head -c 16 /dev/urandom > out', 'echo $$ > out', 'date +%s > out']
@@ -160,6 +178,34 @@ test('a signal to the whole build reaches a command once', { skip }, async () =>
   const project = new CommandProject(root, mesh, [{ name: 'Ctrl-C', script: `exec perl -e '${counts}'` }])
   await project.ours()
   assert.equal(readFileSync(join(project.cwd, 'rule0/out'), 'utf8'), '1')
+})
+
+test('under ninja, a command leads its process group', { skip: skip || programsMissing('ninja') }, async () => {
+  const ninja = `rule r\\n  command = sleep 9 & trap "" TERM; kill -TERM -$$$$ && echo x > out\\nbuild out: r\\n`
+  const project = new CommandProject(root, mesh, [
+    { name: 'group', setup: `printf '${ninja}' > build.ninja`, script: '' },
+  ])
+  const { outcome, commands } = await project.expect(0, { tool: ['ninja', '-C', 'rule0'] })
+  assert.deepEqual([outcome.exitCode, commands.count], [0, 1])
+})
+
+test('make says of a crash what it says plainly, and the core dump is that of the command', { skip }, async () => {
+  const cwd = mkdtempSync(join(root, 'crash-'))
+  writeFileSync(join(cwd, 'Makefile'), 'all: ; kill -SEGV $$$$\n')
+  const crash = async (...prefix: readonly string[]) => {
+    const env = { ...machineEnvironment(), ...mesh.env }
+    const { stderr } = await runCommand(['sh', '-c', 'ulimit -c $(ulimit -Hc); exec "$@"', 'sh', ...prefix, 'make'], {
+      cwd,
+      env,
+    })
+    const dumps = readdirSync(cwd)
+      .filter((name) => name !== 'Makefile')
+      .map((name) => join(cwd, name))
+    const areOurs = dumps.map((path) => !readFileSync(path).includes('kill -SEGV'))
+    for (const path of dumps) rmSync(path)
+    return { stderr, areOurs }
+  }
+  assert.deepEqual(await crash(HGBUILD, '-q', '--cache-commands'), await crash())
 })
 
 /** Submits one request with the operation that its argument gives. A kernel without io_uring takes none. */

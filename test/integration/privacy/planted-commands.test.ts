@@ -130,9 +130,14 @@ class PlantedProject {
 
 type Client = Pick<LoopbackNode, 'env'>
 
-/** Two runs that agree, and a hit. */
-async function untilHits(projects: readonly PlantedProject[], step: 'build' | 'read', client: Client): Promise<void> {
-  for (const project of projects) await project[step](client, 0)
+/** Two runs that agree, and a hit. What differs between `client` and `first` no longer counts then. */
+async function untilHits(
+  projects: readonly PlantedProject[],
+  step: 'build' | 'read',
+  client: Client,
+  first = client,
+): Promise<void> {
+  for (const project of projects) await project[step](first, 0)
   await runsAreApart()
   for (const project of projects) await project[step](client, 0)
   if (step === 'build') for (const project of projects) await project.replaceOutputs(client)
@@ -161,7 +166,8 @@ test('no text of a private command reaches a peer, a bucket or an export', { ski
   const client = { env }
 
   // A marker cannot take back what was sent, so these are built before there is a peer or a bucket.
-  await untilHits(earlier, 'build', { env: { ...env, HG_CACHE_REMOTE: '' } })
+  const unset = Object.fromEntries(Object.entries(env).filter(([name]) => name !== 'HG_CACHE_REMOTE'))
+  await untilHits(earlier, 'build', { env: { ...env, HG_CACHE_REMOTE: '' } }, { env: unset })
   for (const project of [...projects, ...earlier]) project.mark()
   const peer = await startLoopbackNode(root, 'peer', { meshKey: MESH_KEY, others: [node] })
   undo(t, () => stopLoopbackNodes([peer]))

@@ -89,7 +89,7 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
     })
   }
 
-  test('its cached commands are hits', async (t) => {
+  test('its cached commands run again, because its keys left too much out', async (t) => {
     const project = new SmallProject(t)
     const [old, present] = [installed(released, project), installed(PRESENT, project)]
     project.write('Makefile', 'sum: a.c\n\tawk "BEGIN { for (i = 0; i < 1e7; i++) n += i; print n }" > sum\n')
@@ -101,8 +101,8 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
     }
     await old.run('hg node stop')
     await present.start()
-    const summary = await present.run('hgbuild --cache-commands make')
-    assert.match(summary, /1 other command \(1 cached\)/, (await present.attempt('hg why')).stdout)
+    assert.match(await present.run('hgbuild --cache-commands make'), /1 other command \(0 cached\)/)
+    assert.match(await present.run('hg why'), /has not run with these inputs before/)
   })
 })
 

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <sched.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -16,6 +17,7 @@
 #include "cores.h"
 #include "facts.h"
 #include "path-calls.h"
+#include "rings.h"
 #include "streams.h"
 #include "verdict.h"
 
@@ -37,11 +39,6 @@ enum { GET_SYSCALL_INFO = 0x420e, BEFORE_CALL = 1, AFTER_CALL = 2 };
 #define GET_TERMINAL 0x802c542aU
 #define CLONE_FILE 0x40049409U
 
-static void read_memory(const struct thread *thread, uint64_t address, void *to, size_t count) {
-  if (process_vm_readv(thread->id, &(struct iovec){to, count}, 1, &(struct iovec){(void *)(uintptr_t)address, count}, 1, 0) != (ssize_t)count)
-    give_up("unobservable", "a program whose memory cannot be read");
-}
-
 static void check_clone(const struct thread *thread) {
   const uint64_t NAMESPACES = CLONE_NEWNS | CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNET | CLONE_NEWIPC | CLONE_NEWUTS;
   uint64_t flags = thread->args[0];
@@ -53,8 +50,8 @@ static void check_clone(const struct thread *thread) {
 
 static void check_device_request(struct thread *thread, int fd) {
   uint32_t request = (uint32_t)thread->args[1];
-  if (request == TCGETS || request == GET_TERMINAL || request == TIOCGPGRP) note_terminal_query(thread, fd, 't');
-  else if (request == TIOCGWINSZ) note_terminal_query(thread, fd, 'w');
+  if (request == TCGETS || request == GET_TERMINAL || request == TIOCGPGRP) note_terminal_query(thread, fd, "t");
+  else if (request == TIOCGWINSZ) note_terminal_query(thread, fd, "w");
   else if (request == FIONREAD) before_read(thread, fd);
   else if (request == CLONE_FILE) before_read(thread, (int)thread->args[2]);
   else if (request != FIOCLEX && request != FIONCLEX && request != FIONBIO) give_up("side-effect", text("ioctl %#x", request));
@@ -71,48 +68,63 @@ static void check_connect(const struct thread *thread) {
   if (to.address.sun_path[0] == '\0' || (socket != NULL && socket->now.error == 0)) give_up("side-effect", "a socket");
 }
 
-/* From <linux/io_uring.h>, which older systems lack. */
-enum { RING_FLAGS_OFFSET = 8, RING_WITHOUT_ARRAY = 1 << 16, RING_REQUESTS_OFFSET = 0x10000000, REQUEST_BYTES = 64, REQUEST_EPOLL_CTL = 29 };
-enum { RING_MAX_BYTES = 1024 * REQUEST_BYTES };
-
-/* With other flags, the kernel may take requests without a system call. */
-static void check_ring_setup(const struct thread *thread) {
-  uint32_t flags;
-  read_memory(thread, thread->args[1] + RING_FLAGS_OFFSET, &flags, sizeof flags);
-  if ((flags & ~(uint32_t)RING_WITHOUT_ARRAY) != 0) give_up("unobservable", "io_uring");
+/* Nobody else waits for a file that the command creates and removes again, as Java does. */
+static void check_lock(struct thread *thread, int fd) {
+  const struct stat *file = file_of(thread, fd);
+  struct entry *entry = latest_entry();
+  while (entry != NULL && !(entry->is_modified && entry->before.error == ENOENT && is_same_inode(&entry->now.stat, file))) entry = entry->next;
+  if (entry == NULL) give_up("side-effect", "a lock");
+  entry->is_locked = true;
 }
 
-static bool maps_ring(const struct thread *thread) { return thread->rule->action == MAP && thread->args[5] == RING_REQUESTS_OFFSET; }
-
-/* A request can do what any system call does. libuv, and so CMake, only batches its calls of `epoll_ctl` that way. */
-static void check_ring(const struct thread *thread, int fd) {
-  static unsigned char requests[RING_MAX_BYTES];
-  if (fd != thread->ring_fd || thread->ring_bytes == 0 || thread->ring_bytes > sizeof requests) give_up("unobservable", "io_uring");
-  read_memory(thread, thread->ring_address, requests, thread->ring_bytes);
-  for (size_t at = 0; at < thread->ring_bytes; at += REQUEST_BYTES)
-    if (requests[at] != 0 && requests[at] != REQUEST_EPOLL_CTL) give_up("unobservable", "io_uring");
+static void check_file_request(struct thread *thread, int fd) {
+  /* These are about the descriptor, or about a pipe or a file in memory that the command has made. */
+  static const int OWN[] = {F_DUPFD, F_DUPFD_CLOEXEC, F_GETFD, F_SETFD, F_GETFL, F_SETFL, F_GETPIPE_SZ, F_SETPIPE_SZ, F_ADD_SEALS, F_GET_SEALS};
+  int request = (int)thread->args[1];
+  for (size_t i = 0; i < sizeof OWN / sizeof *OWN; i++)
+    if (OWN[i] == request) return;
+  if (request == F_SETLK || request == F_SETLKW || request == F_OFD_SETLK || request == F_OFD_SETLKW) check_lock(thread, fd);
+  else give_up("side-effect", text("fcntl %d", request));
 }
 
-static bool is_lock_request(int request) { return request == F_SETLK || request == F_SETLKW || request == F_OFD_SETLK || request == F_OFD_SETLKW; }
+/* To ask whether a descriptor has input is as good as reading it. */
+static void check_poll(struct thread *thread) {
+  for (uint64_t i = 0; i < thread->args[1]; i++) {
+    struct pollfd each;
+    read_memory(thread, thread->args[0] + i * sizeof each, &each, sizeof each);
+    if (each.fd >= 0 && (each.events & POLLIN) != 0) before_read(thread, each.fd);
+  }
+}
+
+static void check_select(struct thread *thread) {
+  unsigned char bits = 0;
+  for (int fd = 0; thread->args[1] != 0 && fd < (int)thread->args[0]; fd++) {
+    if (fd % CHAR_BIT == 0) read_memory(thread, thread->args[1] + (uint64_t)fd / CHAR_BIT, &bits, 1);
+    if (bits >> fd % CHAR_BIT & 1) before_read(thread, fd);
+  }
+}
+
 static bool has_path(enum action action) { return action >= FIND && action <= LIST; }
 static bool writes(enum action action) { return action == WRITE_BYTES || action == WRITE_PARTS || action == WRITE_AT || action == SEND; }
 
 static void before_call(struct thread *thread) {
   enum action action = thread->rule->action;
   int fd = (int)argument(thread, thread->rule->fd);
+  check_rings(thread);
   if (has_path(action)) before_path_call(thread);
   if (action == READ || action == TRANSFER || (action == MAP && (thread->args[3] & MAP_ANONYMOUS) == 0)) before_read(thread, fd);
   if (writes(action) || action == TRANSFER) before_write(thread, action == TRANSFER ? (int)argument(thread, thread->rule->second_fd) : fd);
   if (action == CONTROL_DEVICE) check_device_request(thread, fd);
-  if (action == LOCK || (action == CONTROL_FILE && is_lock_request((int)thread->args[1]))) give_up("side-effect", "a lock");
+  if (action == CONTROL_FILE) check_file_request(thread, fd);
+  if (action == LOCK) check_lock(thread, fd);
+  if (action == POLL) check_poll(thread);
+  if (action == SELECT) check_select(thread);
+  if (action == ON_PROCESS && fd != 0 && !is_traced_thread(fd)) give_up("outside-input", "another process");
   if (action == CLONE || action == CLONE3) check_clone(thread);
   if (action == SIGNAL && !is_traced_thread((pid_t)thread->args[0])) give_up("side-effect", "a signal to another process");
   if ((action == SOCKET && thread->args[0] != AF_UNIX) || (action == SEND && thread->args[4] != 0)) give_up("side-effect", "the network");
   if (action == CONNECT) check_connect(thread);
-  if (action == SET_UP_RING) thread->ring_bytes = 0;
-  if (action == SET_UP_RING) check_ring_setup(thread);
-  if (action == ENTER_RING) check_ring(thread, fd);
-  if (action == COUNT_CORES) note_fact('c');
+  if (action == COUNT_CORES) note_fact("c");
   /* The thread would get the ID of its process, which the kernel tells only to a tracer that reaps its stops. */
   if (action == EXECUTE && syscall(SYS_tgkill, thread->id, thread->id, 0) < 0) give_up("unobservable", "a thread that starts a program in its own process");
   if (action == DEBUG) give_up("unobservable", "a debugger");
@@ -122,7 +134,9 @@ static void after_call(struct thread *thread, size_t result) {
   static struct iovec parts[IOV_MAX];
   enum action action = thread->rule->action;
   if (has_path(action) && action != EXECUTE) after_path_call(thread);
-  if (maps_ring(thread)) thread->ring_fd = (int)thread->args[4], thread->ring_address = result, thread->ring_bytes = thread->args[1];
+  if (action == MAP) note_ring(thread, result);
+  bool is_cut_short = (action == WRITE_BYTES || action == WRITE_AT) && result < thread->args[2] && S_ISREG(thread->known_file.st_mode);
+  if (is_cut_short) give_up("trouble", "a write was cut short");
   if (!(writes(action) || action == TRANSFER) || result == 0) return;
   size_t count = thread->stream == 0 || action == WRITE_AT || action == TRANSFER ? 0 : action == WRITE_PARTS ? thread->args[2] : 1;
   if (action == WRITE_PARTS && count > 0) read_memory(thread, thread->args[1], parts, count * sizeof *parts);
@@ -130,28 +144,42 @@ static void after_call(struct thread *thread, size_t result) {
   after_write(thread, parts, count, result);
 }
 
-/* Of a launcher, only what it prints and what it becomes are of interest. */
-static const struct rule *rule_in_launcher(struct thread *thread, const struct rule *rule) {
-  enum action action = rule == NULL ? HARMLESS : rule->action;
-  if (action == FORK || action == CLONE || action == CLONE3) thread->has_untraced_children = true;
-  return action == WRITE_BYTES || action == WRITE_PARTS || action == EXECUTE ? rule : NULL;
+/* Any other error may come from a lack of space, memory or a working disk, and need not come again. */
+static void after_failure(const struct thread *thread, int error) {
+  enum { RESTART_FIRST = 512, RESTART_LAST = 516 };
+  static const int ORDINARY[] = {
+    /* The inputs explain these. */
+    ENOENT, ENOTDIR, EISDIR, EEXIST, ENOTEMPTY, ELOOP, ENAMETOOLONG, EACCES, EPERM, ENOEXEC, ENODATA, ENXIO,
+    /* A program finds out what a descriptor, a file system or the kernel supports. */
+    EINVAL, EBADF, ENOTTY, ESPIPE, ENODEV, ENOTSOCK, EOPNOTSUPP, ENOSYS, EXDEV, EROFS, ERANGE,
+    /* Its own processes take turns. */
+    EINTR, EAGAIN, EPIPE, ESRCH,
+  };
+  enum action action = thread->rule->action;
+  bool is_ordinary = error >= RESTART_FIRST && error <= RESTART_LAST;
+  for (size_t i = 0; i < sizeof ORDINARY / sizeof *ORDINARY; i++) is_ordinary = is_ordinary || ORDINARY[i] == error;
+  bool is_at_limit = error == EAGAIN && (action == FORK || action == CLONE || action == CLONE3 || action == MAP || has_path(action));
+  if (!thread->is_launcher && (!is_ordinary || is_at_limit)) give_up("trouble", strerror(error));
 }
 
-static bool needs_result(const struct thread *thread) {
-  enum action action = thread->rule == NULL ? HARMLESS : thread->rule->action;
-  return has_path(action) || writes(action) || action == TRANSFER || (action == MAP && maps_ring(thread));
+/* Of a launcher, only what it prints and what it becomes are of interest. */
+static const struct rule *rule_in_launcher(struct thread *thread, const struct rule *rule) {
+  enum action action = rule == NULL ? IGNORED : rule->action;
+  if (action == FORK || action == CLONE || action == CLONE3) thread->has_untraced_children = true;
+  return action == WRITE_BYTES || action == WRITE_PARTS || action == EXECUTE ? rule : NULL;
 }
 
 void handle_call(struct thread *thread) {
   static bool has_begun;
   struct stop stop = {0};
-  bool is_irrelevant = thread->is_in_call && !needs_result(thread);
+  bool is_irrelevant = thread->is_in_call && (thread->rule == NULL || thread->rule->action == IGNORED);
   thread->is_in_call = false;
   if (is_irrelevant) return;
   /* A thread that has been killed meanwhile does not make its call. */
   if (syscall(SYS_ptrace, GET_SYSCALL_INFO, thread->id, sizeof stop, &stop) < 0 && errno == ESRCH) return;
   if (stop.architecture != OWN_ARCHITECTURE) give_up("unobservable", "a program for another architecture");
   if (stop.operation == AFTER_CALL && thread->rule != NULL && stop.result >= 0) after_call(thread, (size_t)stop.result);
+  if (stop.operation == AFTER_CALL && thread->rule != NULL && stop.result < 0) after_failure(thread, (int)-stop.result);
   thread->rule = NULL;
   if (stop.operation != BEFORE_CALL) return;
   thread->is_in_call = true;

@@ -2,22 +2,26 @@
 #ifndef HG_COMMAND_CONSTANTS_H
 #define HG_COMMAND_CONSTANTS_H
 
+#define ASKS_ABOUT_STDIN "#stdin"
+#ifndef COMMAND_ANSWER_MAX_MS
+#define COMMAND_ANSWER_MAX_MS 120000
+#endif
 #ifndef COMMAND_CPU_MIN_MS
 #define COMMAND_CPU_MIN_MS 10
 #endif
 #define COMMAND_EDITED_MAX_BYTES 1048576
-#define COMMAND_FORMAT 1
+#define COMMAND_FORMAT 2
 #define COMMAND_HASHED_MAX_BYTES 1073741824
-#define COMMAND_OUTPUTS_MAX_BYTES 268435456
+#define COMMAND_OUTPUTS_MAX_BYTES 536870912
 #define COMMAND_PATHS_MAX 16384
 #define COMMAND_PRINTED_MAX_BYTES 262144
 #define COMMAND_RECORDS_MAX 6
 #define COMMAND_REPORT "command\t"
 #define COMMAND_SHOWN_MAX_BYTES 400
+#define CORE_DUMPS_NAME "core-dumps"
 #define COUNTED_OPTIONS {"HG_COMPATIBLE", "HG_DEBUG_INFO", NULL}
-#define HARMLESS_KERNEL_FILES {"/dev/null", "/dev/zero", "/dev/urandom", "/dev/random", "/dev/tty", "/proc/self/fd", "/proc/self/fd/*", "/proc/self/maps", "/proc/self/auxv", "/proc/self/cgroup", "/proc/self/mountinfo", "/proc/self/mounts", "/proc/self/cmdline", "/proc/meminfo", "/proc/filesystems", "/proc/sys/vm/*", "/proc/sys/kernel/ngroups_max", "/proc/sys/crypto/*", "/sys/devices/system/*", "/sys/kernel/mm/*", "/sys/fs/cgroup/*", "/proc/cpuinfo", NULL}
 #define SESSION_VARIABLES {"TERM", "TERM_*", "COLORTERM", "LS_COLORS", "MAKE_TERM*", "TMUX*", "STY", "WINDOWID", "VTE_*", "KITTY_*", "KONSOLE_*", "GNOME_TERMINAL_*", "ALACRITTY_*", "WEZTERM_*", "WT_*", "VSCODE_*", "USER", "LOGNAME", "SSH_AUTH_SOCK", "SSH_AGENT_PID", "SSH_CONNECTION", "SSH_TTY", "XDG_SESSION_*", "XDG_SEAT", "XDG_VTNR", "DBUS_*", "DISPLAY", "WAYLAND_DISPLAY", "XAUTHORITY", "GPG_TTY", "SESSION_MANAGER", "INVOCATION_ID", "JOURNAL_STREAM", "SYSTEMD_EXEC_PID", "WSL_INTEROP", "CI_*", "GITHUB_*", "RUNNER_*", "ACTIONS_*", "GITLAB_*", "BUILDKITE_*", "CIRCLE_*", "BUILD_NUMBER", "BUILD_URL", "BUILD_TAG", "JOB_*", "AWS_*", "HG_*", NULL}
-#define SHELL_VARIABLES {"OLDPWD", "SHLVL", "HOSTNAME", "SSH_CLIENT", "MAIL", "COLUMNS", "LINES", "BUILD_ID", "MAKEFLAGS", "MFLAGS", NULL}
+#define SHELL_VARIABLES {"OLDPWD", "SHLVL", "HOSTNAME", "SSH_CLIENT", "MAIL", "COLUMNS", "LINES", "BUILD_ID", "MAKEFLAGS", "MFLAGS", "_", NULL}
 #ifndef SILENT_NODE_MS
 #define SILENT_NODE_MS 60000
 #endif
@@ -26,7 +30,7 @@
 #ifndef STAT_PERIOD_MAX_MS
 #define STAT_PERIOD_MAX_MS 300000
 #endif
-enum record_kind { RECORD_LIST = 1, RECORD_RESULT = 2, RECORD_UNOBSERVED = 3, RECORD_PAUSED = 4 };
-enum effect_kind { EFFECT_REMOVE = 1, EFFECT_DIRECTORY = 2, EFFECT_FILE = 3, EFFECT_APPEND = 4, EFFECT_SYMLINK = 5, EFFECT_MODE = 6, EFFECT_TOUCH = 7, EFFECT_PRINT = 8 };
+enum record_kind { RECORD_LIST = 1, RECORD_RESULT = 2, RECORD_UNOBSERVED = 3, RECORD_PAUSED = 4, RECORD_QUICK = 5 };
+enum effect_kind { EFFECT_REMOVE = 1, EFFECT_DIRECTORY = 2, EFFECT_FILE = 3, EFFECT_APPEND = 4, EFFECT_SYMLINK = 5, EFFECT_MODE = 6, EFFECT_TOUCH = 7, EFFECT_PRINT = 8, EFFECT_OVERWRITE = 9 };
 
 #endif

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include "../../../launcher/text.h"
@@ -48,9 +49,16 @@ static char *without(const char *list, const char *separator, bool (*is_dropped)
   return kept;
 }
 
+bool is_wrapper_path(const char *value) { return is_within(value, command.wrappers) && strchr(value, ' ') == NULL; }
+
+bool is_of_session(const char *name) {
+  static const char *const OF_SESSION[] = SESSION_VARIABLES, *const OF_SHELL[] = SHELL_VARIABLES;
+  return matches_any(name, OF_SESSION) || matches_any(name, OF_SHELL);
+}
+
 /* What counts of a variable, or NULL. The wrappers' paths and the jobserver differ between builds that are otherwise equal. */
 static const char *counted_value(const char *name, const char *value) {
-  static const char *const OF_SESSION[] = SESSION_VARIABLES, *const OF_SHELL[] = SHELL_VARIABLES, *const COUNTED[] = COUNTED_OPTIONS;
+  static const char *const COUNTED[] = COUNTED_OPTIONS;
   const char *path = strcmp(name, "PATH") == 0 ? without_wrappers(value) : NULL;
   if (strcmp(name, "PATH") == 0 || strcmp(name, "LD_PRELOAD") == 0) return without(path == NULL ? value : path, ":", names_wrappers);
   if (strcmp(name, "MAKEFLAGS") == 0 || strcmp(name, "MFLAGS") == 0) {
@@ -58,8 +66,7 @@ static const char *counted_value(const char *name, const char *value) {
     return flags + strspn(flags, " ");
   }
   if (matches_any(name, COUNTED)) return value;
-  bool is_ignored = strcmp(name, "_") == 0 || matches_any(name, OF_SESSION) || matches_any(name, OF_SHELL);
-  return is_ignored || (is_within(value, command.wrappers) && strchr(value, ' ') == NULL) ? NULL : value;
+  return is_of_session(name) || is_wrapper_path(value) ? NULL : value;
 }
 
 static void add_environment(struct sha256 *hash) {
@@ -80,6 +87,9 @@ void name_command(void) {
   size_t count = 0;
   while (command.argv[count] != NULL) count++;
   add_text(&hash, text("hybridgrid command %d %o %u %u %zu", COMMAND_FORMAT, command.umask, geteuid(), getegid(), count));
+  struct utsname system = {0};
+  uname(&system);
+  add_text(&hash, system.machine);
   add_text(&hash, command.cwd);
   add_text(&hash, command.program);
   for (size_t i = 0; i < count; i++) add_text(&hash, command.argv[i]);

@@ -31,9 +31,12 @@ extern struct command {
   struct key looked;
   /* The keys of the lists that have led there. Ends with NULL. */
   char *lists[COMMAND_RECORDS_MAX + 1];
-  bool is_paused;
+  /* Whether it has a record of the kind `paused`, or `quick`. */
+  bool is_paused, is_quick;
   mode_t umask;
   double began_ms;
+  /* No file that it writes has an earlier time. */
+  struct timespec first_file_time;
 } command;
 
 struct key in_hex(const unsigned char *digest);
@@ -46,6 +49,12 @@ bool is_within(const char *path, const char *directory);
 
 /* Whether a text matches one of these shell patterns, which end with NULL. */
 bool matches_any(const char *text, const char *const *patterns);
+
+/* Whether a variable's value is just the path of a compiler wrapper or of the preload library. */
+bool is_wrapper_path(const char *value);
+
+/* Whether a variable describes the terminal, the login or the CI job. */
+bool is_of_session(const char *name);
 
 /* Sets `command.name`. */
 void name_command(void);

@@ -60,7 +60,7 @@ static bool stops_often(void) {
 }
 
 void note_call_for_cores(struct thread *thread, const struct rule *rule) {
-  enum action action = rule == NULL ? HARMLESS : rule->action;
+  enum action action = rule == NULL ? IGNORED : rule->action;
   bool starts_thread = action == FORK || action == CLONE || action == CLONE3 || action == SET_UP_RING;
   thread->call_uses_cores = starts_thread || action == COUNT_CORES;
   if (thread->call_uses_cores) release(thread);

@@ -6,8 +6,7 @@
 #include "states.h"
 
 static const char FACTS[] = "twschd";
-static bool is_noted[sizeof FACTS];
-static struct bytes facts, learned;
+static struct bytes facts, learned, noted;
 
 void save_facts(void) {
   for (const char *kind = FACTS; *kind != '\0'; kind++) {
@@ -16,10 +15,12 @@ void save_facts(void) {
   }
 }
 
-void note_fact(char kind) {
-  bool *noted = &is_noted[strchr(FACTS, kind) - FACTS];
-  if (!*noted) note_learned((char[]){kind, '\0'});
-  *noted = true;
+void note_fact(const char *input) {
+  const char **inputs = (const char **)(void *)noted.at;
+  for (size_t i = 0; i < noted.length / sizeof *inputs; i++)
+    if (strcmp(inputs[i], input) == 0) return;
+  put(&noted, &input, sizeof input);
+  note_learned(input);
 }
 
 void note_learned(const char *item) { put_quoted(&learned, item); }

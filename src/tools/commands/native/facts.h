@@ -9,8 +9,8 @@
 /* Finds the states of all of them. Call this before the tracer starts. */
 void save_facts(void);
 
-/* Makes the result depend on one of them, as `t` for the terminal. */
-void note_fact(char kind);
+/* Makes the result depend on one of them, as `t` for the terminal. `input` must be a constant. */
+void note_fact(const char *input);
 
 /* Keeps what the node has said about an inner call, apart from paths, until the report. */
 void note_learned(const char *item);

@@ -29,12 +29,11 @@ static void note_output(pid_t thread, const char *path) {
   const struct entry *known = latest_entry();
   struct entry *entry = resolve(thread, path, KEEP_LINK);
   if (entry != NULL && strcmp(entry->path, "/dev/null") == 0) return;
-  note_modified(entry);
+  note_recreated(entry);
   if (entry->now.error == 0 && !has_type(&entry->now, S_IFREG)) give_up("special-output", entry->path);
   if (entry != known && entry == latest_entry() && !is_below_new_directory(entry)) entry->is_compiler_output = true;
   if (entry->is_compiler_output && entry->now.error == 0 && !is_like_new_file(&entry->now)) give_up("special-output", entry->path);
-  entry->is_target = entry->is_rewritten = entry->is_replaced = true;
-  entry->appended_size = -1;
+  entry->is_target = true;
 }
 
 static void note_input(pid_t thread, const char *input) {

@@ -5,6 +5,7 @@
 #ifndef HG_INNER_CALLS_H
 #define HG_INNER_CALLS_H
 
+#include "paths.h"
 #include "threads.h"
 
 void begin_inner_call(void);

@@ -10,6 +10,7 @@
 #include "../../../launcher/records/node-state.h"
 #include "../../../launcher/switches.h"
 #include "../../../launcher/text.h"
+#include "context.h"
 #include "replay.h"
 #include "reports.h"
 #include "states.h"
@@ -38,6 +39,8 @@ static struct record read_record(const struct key *key) {
   uint32_t crc = take_u32(&fields), of_name = crc32_of(0, (const unsigned char *)key->hex, strlen(key->hex));
   if (fields.bad || crc != crc32_of(of_name, fields.at, (size_t)(fields.end - fields.at)) || !holds(&fields)) return (struct record){0};
   enum record_kind kind = take_u8(&fields);
+  struct fields ignored = kind == RECORD_RESULT ? take_fields(&fields) : fields;
+  if (kind == RECORD_RESULT && !has_context(ignored, take_text(&fields))) return (struct record){0};
   return (struct record){kind, fields};
 }
 
@@ -122,7 +125,9 @@ bool look_up(void) {
   struct key name = derived_key(&command.name, "unobserved");
   struct record unobserved = may_replay ? read_record(&name) : (struct record){0};
   command.is_paused = unobserved.kind == RECORD_PAUSED;
-  if (unobserved.kind != RECORD_UNOBSERVED && !follow_records(may_replay)) return false;
+  command.is_quick = unobserved.kind == RECORD_QUICK;
+  if (command.is_quick) return true;
+  if (unobserved.kind != RECORD_UNOBSERVED && !follow_records(may_replay)) return report_start(), false;
   if (unobserved.kind == 0 || strcmp(take_text(&unobserved.rest), command.looked.hex) == 0) return true;
   report_from_record(take_text(&unobserved.rest));
   return false;

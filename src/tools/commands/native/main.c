@@ -23,6 +23,7 @@
 #include "../../../launcher/switches.h"
 #include "../../../launcher/text.h"
 #include "../../../launcher/traced.h"
+#include "context.h"
 #include "lookup.h"
 #include "origin.h"
 #include "reports.h"
@@ -38,6 +39,7 @@ static bool may_use_cache(void) {
 /* Returns in the process that is to become the command. */
 static void serve(const char *library) {
   command.began_ms = wall_time_ms();
+  clock_gettime(CLOCK_REALTIME_COARSE, &command.first_file_time);
   command.cwd = getcwd(NULL, 0);
   command.wrappers = dirname(dirname(text("%s", library)));
   command.package = realpath(dirname(text("%s", (const char *)getauxval(AT_EXECFN))), NULL);
@@ -45,9 +47,12 @@ static void serve(const char *library) {
   enum origin origin = find_origin();
   if (origin == NO_RULE) return;
   name_command();
-  begin_hashing(COMMAND_HASHED_MAX_BYTES);
   if (origin == TEST_OR_INSTALL) report_run("test-or-install", "", 0);
-  else if (look_up()) observe();
+  if (origin == SHELL_FUNCTION) report_start();
+  if (origin != RULE) return;
+  find_context();
+  begin_hashing(COMMAND_HASHED_MAX_BYTES);
+  if (look_up()) observe();
 }
 
 int main(int argc, char **argv) {

@@ -20,8 +20,7 @@ static bool is_captured_by_make(const char *name) {
   return stat(text("/proc/%d/fd/1", getppid()), &of_make) < 0 || of_make.st_ino != own.st_ino;
 }
 
-/* A process's arguments, each of which ends with a NUL. */
-static struct fields arguments_of(pid_t process) {
+struct fields arguments_of(pid_t process) {
   enum { CHUNK_BYTES = 4096 };
   struct bytes line = {0};
   int fd = open(text("/proc/%d/cmdline", process), O_RDONLY | O_CLOEXEC);
@@ -53,7 +52,7 @@ enum origin find_origin(void) {
   for (pid_t first = getppid(), process = first; process > 0; process = parent_of(process)) {
     struct fields arguments = arguments_of(process);
     const char *name = take_text(&arguments);
-    if (process == first && is_captured_by_make(name)) return NO_RULE;
+    if (process == first && is_captured_by_make(name)) return SHELL_FUNCTION;
     if (strcmp(base_name(name), "ctest") == 0) origin = TEST_OR_INSTALL;
     if (!runs_commands(name)) continue;
     if (has_uncached_goal(arguments)) origin = TEST_OR_INSTALL;

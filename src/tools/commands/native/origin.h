@@ -2,14 +2,23 @@
 #ifndef HG_ORIGIN_H
 #define HG_ORIGIN_H
 
+#include "command.h"
+
+#include "../../../launcher/wire.h"
+
 enum origin {
   RULE,
   TEST_OR_INSTALL,
-  /* make's `$(shell …)`, a shell that only starts a compiler, or a compile outside make and ninja. */
+  /* make's `$(shell …)`. */
+  SHELL_FUNCTION,
+  /* A compile outside make and ninja. */
   NO_RULE
 };
 
 /* Also sets `command.build_directories`. */
 enum origin find_origin(void);
+
+/* A process's arguments, each of which ends with a NUL. */
+struct fields arguments_of(pid_t process);
 
 #endif

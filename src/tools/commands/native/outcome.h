@@ -5,6 +5,6 @@
 #include "command.h"
 
 /* Returns when the node has read the outputs. */
-void report_outcome(double cpu_ms);
+void report_outcome(double cpu_ms, bool is_quick);
 
 #endif

@@ -13,7 +13,9 @@
 #include "../../../launcher/compiler-name.h"
 #include "../../../launcher/program-file.h"
 #include "../../../launcher/text.h"
+#include "asking-programs.h"
 #include "facts.h"
+#include "kernel-files.h"
 #include "streams.h"
 #include "verdict.h"
 
@@ -26,6 +28,17 @@ static const char OF_GLIBC[] = "/etc/ld.so.preload";
 static long programs_without_glibc;
 
 bool shows_calendar_use(void) { return programs_without_glibc <= 0; }
+
+static struct bytes chosen_times;
+
+static void note_chosen_time(const struct entry *entry) { put(&chosen_times, &entry->now.stat.st_mtim, sizeof(struct timespec)); }
+
+bool is_chosen_time(struct timespec time) {
+  const struct timespec *times = (const void *)chosen_times.at;
+  for (size_t i = 0; i < chosen_times.length / sizeof *times; i++)
+    if (times[i].tv_sec == time.tv_sec && times[i].tv_nsec == time.tv_nsec) return true;
+  return false;
+}
 
 /* The string may end just before an unmapped page, so it is read in two parts. */
 static void read_name(const struct thread *thread, uint64_t address, char name[PATH_MAX]) {
@@ -81,6 +94,7 @@ static void note_read(struct entry *entry) {
 
 static void before_open(const struct thread *thread, struct entry *entry) {
   int flags = open_flags(thread);
+  if (entry != NULL && entry->is_foreign && !is_ours(entry->path)) check_kernel_file(entry, opens_for_writing(flags));
   if (entry == NULL || entry->is_foreign) return;
   bool is_special = entry->now.error == 0 && !S_ISREG(entry->now.stat.st_mode) && !S_ISDIR(entry->now.stat.st_mode);
   if (is_special && !S_ISLNK(entry->now.stat.st_mode) && !entry->is_modified) give_up("outside-input", entry->path);
@@ -90,26 +104,15 @@ static void before_open(const struct thread *thread, struct entry *entry) {
   if (opens_for_writing(flags)) note_target(entry);
 }
 
-static void check_kernel_file(const struct entry *entry) {
-  static const char *const HARMLESS_FILES[] = HARMLESS_KERNEL_FILES;
-  const char *path = entry->path;
-  char *rest;
-  if (is_within(path, "/proc") && is_traced_thread((pid_t)strtol(path + strlen("/proc/"), &rest, 10))) path = text("/proc/self%s", rest);
-  if (!matches_any(path, HARMLESS_FILES) && !(entry->now.error == 0 && is_stream(&entry->now.stat))) give_up("outside-input", path);
-}
-
 static void after_open(const struct thread *thread, struct entry *entry) {
   int flags = open_flags(thread);
-  bool is_of_kernel = entry->is_foreign && !is_ours(entry->path);
-  if (is_of_kernel) check_kernel_file(entry);
-  if (strcmp(entry->path, "/proc/cpuinfo") == 0) note_fact('h');
-  if (is_within(entry->path, "/sys/devices/system/cpu")) note_fact('c');
-  if (!opens_for_writing(flags) || (is_of_kernel && !has_type(&entry->now, S_IFREG))) return;
+  if (!opens_for_writing(flags) || (entry->is_foreign && !is_ours(entry->path))) return;
   if ((flags & O_APPEND) == 0 || (flags & O_TRUNC) != 0) entry->is_rewritten = true;
   if ((flags & O_TRUNC) != 0) entry->is_replaced = true;
   /* If another command appends to the file too, it ends up larger than this one's writes explain. */
   off_t size = entry->now.error != 0 || (flags & O_TRUNC) != 0 ? 0 : entry->is_modified ? -1 : entry->now.stat.st_size;
-  if (entry->now.error != 0) entry->is_replaced = entry->parent->has_new_names = true;
+  if (entry->now.error != 0) entry->is_replaced = entry->is_recreated = true;
+  if (entry->now.error != 0) entry->parent->written = look_at(entry->parent->path).stat.st_mtim;
   note_modified(entry);
   entry->appended_size = (flags & O_APPEND) == 0 ? -1 : size < 0 ? entry->now.stat.st_size : size;
 }
@@ -150,6 +153,7 @@ bool note_program(struct thread *thread) {
   if (program == NULL) give_up("changed", "");
   if (is_ours(program->path)) return true;
   programs_without_glibc++;
+  note_question(thread);
   note_read(program);
   note_loader(thread, program->path);
   return false;
@@ -178,6 +182,8 @@ void before_path_call(struct thread *thread) {
   struct entry *entry = thread->first;
   if (rule->action == EXAMINE && strcmp(name, OF_GLIBC) == 0) programs_without_glibc--;
   if (rule->action == EXAMINE) note_examined(entry);
+  if (rule->action == READ_ATTRIBUTES && entry != NULL && entry->attributes == NULL && !entry->is_recreated)
+    entry->attributes = state_of_attributes(entry->path);
   if (rule->action == OPEN) before_open(thread, entry);
   if (rule->action == EXECUTE) before_execute(thread, name, entry);
   /* Only an empty directory can be removed. */
@@ -186,6 +192,7 @@ void before_path_call(struct thread *thread) {
   if (keeps_file(rule->action) || rule->second_path != 0) before_change(entry);
   if (rule->second_path == 0) return;
   note_read(entry); /* It may be read under its new name. */
+  if (entry != NULL && !entry->is_replaced && has_type(&entry->now, S_IFREG)) note_chosen_time(entry);
   /* Only in a directory that the command has made are all files known. */
   if (entry != NULL && has_type(&entry->now, S_IFDIR) && entry->before.error != ENOENT) give_up("special-output", entry->path);
   read_name(thread, argument(thread, rule->second_path), name);
@@ -195,11 +202,12 @@ void before_path_call(struct thread *thread) {
   note_target(thread->second);
 }
 
-static void note_replaced(struct entry *entry) {
-  note_modified(entry);
-  entry->is_rewritten = entry->is_replaced = true;
-  entry->parent->has_new_names = true;
-  entry->appended_size = -1;
+/* The second time is that of the contents. Only `utimensat` can leave it to the kernel, and has its flags after it. */
+static bool chooses_time(const struct thread *thread) {
+  struct timespec times[2] = {{0}};
+  uint64_t address = argument(thread, thread->rule->times);
+  if (address != 0 && thread->rule->flags != 0) read_memory(thread, address, times, sizeof times);
+  return address != 0 && times[1].tv_nsec != UTIME_NOW && times[1].tv_nsec != UTIME_OMIT;
 }
 
 /* Each entry is older than those below it, and so is moved before them. */
@@ -210,9 +218,9 @@ static void move_contents(const struct thread *thread, struct entry *entry) {
   const struct entry *known = latest_entry();
   struct entry *moved = resolve(thread->id, text("%s%s", thread->second->path, entry->path + strlen(thread->first->path)), KEEP_LINK);
   if (moved != known && moved == latest_entry()) moved->before = (struct sighting){.error = ENOENT, .link = ""};
-  note_replaced(moved);
+  note_recreated(moved);
   moved->is_target = true;
-  note_replaced(entry);
+  note_recreated(entry);
 }
 
 void after_path_call(struct thread *thread) {
@@ -223,10 +231,11 @@ void after_path_call(struct thread *thread) {
   /* A descriptor's file may have no name any longer. Any other file was created by somebody else since it was first seen. */
   if (entry == NULL || (entry->now.error != 0 && !entry->is_foreign && !creates && !is_unnamed)) give_up("changed", entry == NULL ? "" : entry->path);
   if (action == OPEN) after_open(thread, entry);
-  if (action == CREATE || action == REMOVE || action == RENAME) note_replaced(entry);
+  if (action == CREATE || action == REMOVE || action == RENAME) note_recreated(entry);
   if (keeps_file(action) || action == LINK) note_modified(entry);
-  if (action == TOUCH) entry->is_touched = true;
+  if (action == TOUCH) entry->is_touched = true, entry->written = entry->now.stat.st_mtim;
+  if (action == TOUCH && chooses_time(thread)) note_chosen_time(entry);
   if (action == TRUNCATE) entry->is_rewritten = true;
-  if (action == RENAME || action == LINK) note_replaced(thread->second);
+  if (action == RENAME || action == LINK) note_recreated(thread->second);
   if (action == RENAME && has_type(&thread->second->now, S_IFDIR)) move_contents(thread, latest_entry());
 }

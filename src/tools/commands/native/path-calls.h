@@ -2,6 +2,7 @@
 #ifndef HG_PATH_CALLS_H
 #define HG_PATH_CALLS_H
 
+#include "paths.h"
 #include "threads.h"
 
 void before_path_call(struct thread *thread);
@@ -14,6 +15,9 @@ bool note_program(struct thread *thread);
 
 /* Whether all programs have used glibc, which looks for a time zone's file when a calendar function is first called. */
 bool shows_calendar_use(void);
+
+/* Whether the command has given a file this time, or has renamed an older file that has it. */
+bool is_chosen_time(struct timespec time);
 
 /* The entry of a path that may be relative to a thread's working directory. */
 struct entry *resolve_in_cwd(const struct thread *thread, const char *name);

@@ -11,6 +11,7 @@
 
 #include "../../../launcher/text.h"
 #include "facts.h"
+#include "threads.h"
 #include "verdict.h"
 
 enum { BUCKETS = 2048, LINKS_MAX = 40 };
@@ -42,14 +43,24 @@ static bool is_foreign(const char *path) {
   return is_device || is_within(path, "/proc") || is_within(path, "/sys") || is_ours(path);
 }
 
+static bool has_process_id(const char *name) {
+  for (char *end; *(name += strcspn(name, "123456789")) != '\0'; name = end)
+    if (is_traced_thread((pid_t)strtol(name, &end, 10))) return true;
+  return false;
+}
+
 static struct entry *entry_at(const char *path, struct entry *parent) {
   struct entry *entry = find_entry(path), **bucket = bucket_of(path);
   if (entry != NULL && entry->is_foreign && !has_type(&entry->now, S_IFDIR)) entry->now = look_at(path);
   if (entry != NULL) return entry;
   if (++count > COMMAND_PATHS_MAX) give_up("too-large", "");
+  pid_t process;
+  const char *rest = within_process(path, &process);
+  if (rest != NULL && *rest == '\0' && !is_traced_thread(process)) give_up("outside-input", "another process");
   struct sighting seen = look_at(path);
   entry = reallocate(NULL, sizeof *entry);
   *entry = (struct entry){text("%s", path), parent, latest, *bucket, seen, seen, .is_foreign = is_foreign(path), .appended_size = -1};
+  entry->has_process_id = seen.error == ENOENT && has_process_id(base_name(path));
   if (is_below_new_directory(entry)) entry->before = (struct sighting){.error = ENOENT, .link = ""};
   return latest = *bucket = entry;
 }
@@ -80,7 +91,7 @@ static struct entry *walk(pid_t thread, struct entry *at, const char *rest, enum
     rest += length;
     if (!has_type(&at->now, S_IFLNK) || (*rest == '\0' && last == KEEP_LINK)) continue;
     /* As with /dev/stdout, it may lead to one of the command's streams. */
-    if (at->is_foreign && strcmp(base_name(directory->path), "fd") == 0) note_fact('s');
+    if (at->is_foreign && strcmp(base_name(directory->path), "fd") == 0) note_fact("s");
     at = ++*links > LINKS_MAX ? NULL : walk(thread, directory, at->now.link, FOLLOW_LINK, links);
   }
   return at;
@@ -129,6 +140,13 @@ void note_modified(struct entry *entry) {
   if (entry->is_foreign) give_up("writes-elsewhere", entry->path);
   entry->is_modified = true;
   entry->now = look_at(entry->path);
+}
+
+void note_recreated(struct entry *entry) {
+  note_modified(entry);
+  entry->is_rewritten = entry->is_replaced = entry->is_recreated = true;
+  entry->parent->written = look_at(entry->parent->path).stat.st_mtim;
+  entry->appended_size = -1;
 }
 
 static bool is_modified_name(const char *directory, const char *name) {

@@ -10,6 +10,7 @@
 #include "../../../launcher/records/node-state.h"
 #include "../../../launcher/text.h"
 #include "../../../launcher/utc-offset.h"
+#include "context.h"
 
 void put_plain(struct bytes *json, const char *text) { put(json, text, strlen(text)); }
 
@@ -63,6 +64,8 @@ static struct bytes begin_message(char *const *variables) {
   put_member(&json, "looked", command.looked.hex);
   put_texts(&json, "lists", command.lists);
   put_plain(&json, text("\"isPaused\":%s,", command.is_paused ? "true" : "false"));
+  long long since_ms = command.first_file_time.tv_sec * 1000LL + command.first_file_time.tv_nsec / 1000000;
+  put_plain(&json, text("\"writesFromMs\":%lld,", since_ms));
   put_member(&json, "command", shown_command());
   put_member(&json, "cwd", command.cwd);
   put_texts(&json, "env", variables);
@@ -71,6 +74,7 @@ static struct bytes begin_message(char *const *variables) {
 
 struct bytes begin_query(void) {
   struct bytes json = begin_message(environ);
+  put_texts(&json, "context", context_items());
   put_texts(&json, "directories", command.build_directories);
   put_member(&json, "utcOffset", utc_offset_entry() == NULL ? "" : utc_offset_entry());
   return json;
@@ -92,6 +96,8 @@ const char *ask(const char *query, struct bytes *json) {
   int64_t began_ms = now_ms();
   if (was_silent()) return NULL;
   const char *answer = ask_agent(query, whole_text(json));
+  while (answer != NULL && strncmp(answer, "{\"pending\":", strlen("{\"pending\":")) == 0)
+    answer = now_ms() - began_ms < COMMAND_ANSWER_MAX_MS ? ask_agent("command-answer", answer) : NULL;
   if (answer == NULL && now_ms() - began_ms >= LAUNCHER_SILENCE_MS)
     close(open(in_state_directory(SILENT_NODE_NAME), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   return answer;
@@ -111,6 +117,11 @@ bool report_from_record(const char *summary) {
   struct bytes json = begin_report();
   put_plain(&json, summary);
   return send_report(&json);
+}
+
+void report_start(void) {
+  struct bytes json = begin_report();
+  send_report(&json);
 }
 
 void report_run(const char *reason, const char *cause, double cpu_ms) {

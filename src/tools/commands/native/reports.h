@@ -31,4 +31,7 @@ const char *ask(const char *query, struct bytes *json);
 bool report_from_record(const char *summary);
 void report_run(const char *reason, const char *cause, double cpu_ms);
 
+/* Says that the command is about to run, and may write files that nobody sees. */
+void report_start(void);
+
 #endif

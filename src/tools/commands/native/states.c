@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include "../../../launcher/agent-socket.h"
@@ -17,6 +18,7 @@
 #include "../../../launcher/records/file-digests.h"
 #include "../../../launcher/text.h"
 #include "../../../launcher/utc-offset.h"
+#include "context.h"
 
 struct sighting look_at(const char *path) {
   struct sighting seen = {.link = ""};
@@ -62,7 +64,23 @@ const char *state_of_path(char kind, const char *path, const struct sighting *se
   if (S_ISLNK(mode)) return text("link %s", seen->link);
   if (S_ISDIR(mode) && kind == 'p') return "directory";
   const char *contents = S_ISREG(mode) && kind == 'f' ? contents_of(path, &seen->stat) : "";
-  return contents == NULL ? NULL : text("%o %s", mode, contents);
+  if (contents == NULL) return NULL;
+  return kind == 'f' ? text("%o %s %u:%u", mode, contents, seen->stat.st_uid, seen->stat.st_gid) : text("%o", mode);
+}
+
+/* SELinux gives every file a label, which is another in each container. */
+const char *state_of_attributes(const char *path) {
+  static char names[1 << 16], value[1 << 16]; /* The kernel's limits. */
+  struct sha256 hash = begin_sha256();
+  bool has_any = false;
+  for (ssize_t at = 0, length = llistxattr(path, names, sizeof names); at < length; at += (ssize_t)strlen(names + at) + 1) {
+    if (strcmp(names + at, "security.selinux") == 0) continue;
+    ssize_t size = lgetxattr(path, names + at, value, sizeof value);
+    add_text(&hash, text("%s %zd", names + at, size));
+    add_to_sha256(&hash, value, size < 0 ? 0 : (size_t)size);
+    has_any = true;
+  }
+  return has_any ? text("%s", end_key(&hash).hex) : "";
 }
 
 void add_to_listing(struct bytes *listing, const char *name, mode_t mode) {
@@ -123,6 +141,8 @@ const char *state_of(const char *input) {
       return state_of_path(*input, name, &seen);
     }
     case 'n': return state_of_listing(list_directory(name, NULL));
+    case 'x': return state_of_attributes(name);
+    case 'm': return state_in_context(input);
     case 'v': return getenv(name) == NULL ? "" : text("=%s", getenv(name));
     case 't': return text("%d%d", isatty(STDOUT_FILENO), isatty(STDERR_FILENO));
     case 'w': return terminal_width() == NULL ? "" : terminal_width();

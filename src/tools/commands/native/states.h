@@ -38,6 +38,9 @@ struct bytes list_directory(const char *path, bool (*is_omitted)(const char *dir
 
 const char *state_of_listing(struct bytes listing);
 
+/* The state of a path's extended attributes. Empty if it has none. */
+const char *state_of_attributes(const char *path);
+
 /* The present state of any input. NULL if it cannot be found. */
 const char *state_of(const char *input);
 

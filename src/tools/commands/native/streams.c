@@ -47,7 +47,7 @@ bool is_stream(const struct stat *file) {
 static bool is_device(const struct stat *file, unsigned minor) { return S_ISCHR(file->st_mode) && file->st_rdev == makedev(1, minor); }
 enum { NULL_DEVICE = 3, ZERO_DEVICE = 5, RANDOM_DEVICE = 8, URANDOM_DEVICE = 9 };
 
-static const struct stat *file_of(struct thread *thread, int fd) {
+const struct stat *file_of(struct thread *thread, int fd) {
   char link[64];
   if (thread->known_fd == fd) return &thread->known_file;
   snprintf(link, sizeof link, "/proc/%d/fd/%d", thread->id, fd);
@@ -98,7 +98,7 @@ static void add_print(const struct thread *thread, const struct iovec *parts, si
   printed_to = thread->stream;
   for (size_t i = 0; i < 2 * written; i++) put_u8(&prints, (uint8_t) "0123456789abcdef"[bytes[i / 2] >> (i % 2 ? 0 : 4) & 15]);
   free(bytes);
-  note_fact('s');
+  note_fact("s");
 }
 
 void after_write(const struct thread *thread, const struct iovec *parts, size_t part_count, size_t written) {
@@ -108,11 +108,12 @@ void after_write(const struct thread *thread, const struct iovec *parts, size_t 
     if (entry->appended_size >= 0 && is_same_inode(&entry->now.stat, &thread->known_file)) entry->appended_size += (off_t)written;
 }
 
-void note_terminal_query(struct thread *thread, int fd, char fact) {
+void note_terminal_query(struct thread *thread, int fd, const char *fact) {
   const struct stat *file = file_of(thread, fd);
-  /* make gives its own standard input to only one command at a time, so no build can rely on what that is. */
-  bool is_terminal = fd != STDIN_FILENO && S_ISCHR(file->st_mode) && !is_device(file, NULL_DEVICE);
-  if (fact == 'w' || is_terminal || (is_stream(file) && fd != STDIN_FILENO)) note_fact(fact);
+  /* make gives its own standard input to only one command at a time, so that is part of the context and not of the key. */
+  EACH_INHERITED(each) if (each->fd == STDIN_FILENO && is_inherited_as(thread, fd, each)) note_fact(ASKS_ABOUT_STDIN);
+  bool is_terminal = S_ISCHR(file->st_mode) && !is_device(file, NULL_DEVICE);
+  if (*fact == 'w' || (fd != STDIN_FILENO && (is_terminal || is_stream(file)))) note_fact(fact);
 }
 
 void put_prints(struct bytes *json) {

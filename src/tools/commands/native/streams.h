@@ -2,6 +2,7 @@
 #ifndef HG_STREAMS_H
 #define HG_STREAMS_H
 
+#include "paths.h"
 #include "threads.h"
 
 /* Call this before the tracer starts. */
@@ -15,7 +16,10 @@ void before_write(struct thread *thread, int fd);
 void after_write(const struct thread *thread, const struct iovec *parts, size_t part_count, size_t written);
 
 /* Notes that a thread asks whether a descriptor is a terminal (`t`), or how wide that is (`w`). */
-void note_terminal_query(struct thread *thread, int fd, char fact);
+void note_terminal_query(struct thread *thread, int fd, const char *fact);
+
+/* The file behind a thread's descriptor. Valid until its next call. */
+const struct stat *file_of(struct thread *thread, int fd);
 
 /* Whether a file is stdout or stderr. */
 bool is_stream(const struct stat *file);

@@ -20,9 +20,6 @@ struct thread {
   /* The descriptor that it has just used, or -1, and its file. */
   int known_fd;
   struct stat known_file;
-  /* The io_uring whose requests it has mapped last. */
-  int ring_fd;
-  uint64_t ring_address, ring_bytes;
   /* The stream that it is writing to, or 0. */
   int stream;
 };
@@ -30,11 +27,17 @@ struct thread {
 /* 0 if the call has no such argument. */
 static inline uint64_t argument(const struct thread *thread, position at) { return at == 0 ? 0 : thread->args[at - 1]; }
 
+/* Ends the observation if it fails. */
+void read_memory(const struct thread *thread, uint64_t address, void *to, size_t count);
+
 /* Adds the thread if it is new. The pointer is valid until another one is forgotten. */
 struct thread *thread_of(pid_t id);
 void forget_thread(struct thread *thread);
 
 void for_each_thread(void (*visit)(struct thread *thread));
 bool is_traced_thread(pid_t id);
+
+/* What follows the ID in a path such as /proc/12/fd. NULL for any other path. */
+const char *within_process(const char *path, pid_t *process);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/ptrace.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
@@ -14,12 +15,14 @@
 #include "../../../observer/supervisor.h"
 #include "../../../observer/system-calls.h"
 #include "calls.h"
+#include "core-dumps.h"
 #include "cores.h"
 #include "facts.h"
 #include "inner-calls.h"
 #include "outcome.h"
 #include "path-calls.h"
 #include "reports.h"
+#include "rings.h"
 #include "states.h"
 #include "streams.h"
 #include "verdict.h"
@@ -27,6 +30,7 @@
 /* A new thread may stop, and even end, before the tracer hears that it was started. */
 static long started = 1, ended;
 static double launchers_cpu_ms;
+static bool has_inner_calls;
 
 static const long OWN_OPTIONS = PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACEEXEC;
 static const long CHILD_OPTIONS = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
@@ -42,6 +46,8 @@ static double own_cpu_ms(const struct rusage *of_command) {
   return ms < 0 ? 0 : ms;
 }
 
+static bool is_quick(void) { return command.is_quick || verdict->cpu_ms < COMMAND_CPU_MIN_MS; }
+
 /* The thread's parent hears of its end only when this has reaped it. */
 static void handle_end(pid_t program, struct thread *thread) {
   siginfo_t end;
@@ -49,17 +55,20 @@ static void handle_end(pid_t program, struct thread *thread) {
   syscall(SYS_waitid, P_PID, thread->id, &end, WEXITED | WNOWAIT | __WALL, &usage);
   bool has_succeeded = end.si_code == CLD_EXITED && end.si_status == 0;
   ended++;
-  if (thread->is_launcher) launchers_cpu_ms += cpu_ms_of(&usage);
+  if (thread->is_launcher) launchers_cpu_ms += cpu_ms_of(&usage), has_inner_calls = true;
   if (thread->id == program) {
     verdict->cpu_ms = own_cpu_ms(&usage);
     if (!has_succeeded) give_up("failed", "");
-    if (verdict->cpu_ms < COMMAND_CPU_MIN_MS) give_up("too-quick", "");
+    /* A quick step is observed for the privacy of its outputs. Those of a compile have theirs anyway. */
+    if (is_quick() && has_inner_calls) give_up("too-quick", "");
     if (ended != started) give_up("outlives", "");
+    check_rings_closed();
   }
+  if (end.si_code != CLD_EXITED && end.si_status != SIGPIPE) give_up("trouble", strsignal(end.si_status));
   if (thread->is_launcher || thread->id == program) release_cores();
   if (thread->is_launcher) end_inner_call(thread);
   if (thread->id == program) {
-    report_outcome(verdict->cpu_ms);
+    report_outcome(verdict->cpu_ms, is_quick());
     _exit(0);
   }
   waitpid(thread->id, NULL, __WALL);
@@ -132,11 +141,12 @@ static void report_verdict(void) {
   if (verdict->reason[0] != '\0') report_run(verdict->reason, verdict->cause, verdict->cpu_ms < 0 ? cpu_ms_of(&usage) : verdict->cpu_ms);
 }
 
-/* make passes a signal on to its commands. ninja and the terminal send theirs to the whole process group. */
-static bool is_from_make(const siginfo_t *received) { return received->si_pid == getppid() && getpgrp() != getpid(); }
+/* make passes a signal on to its commands. The terminal sends its own to the whole process group. */
+static bool is_from_make(const siginfo_t *received) { return received->si_pid == getppid(); }
 
 void observe(void) {
-  static const struct supervision SUPERVISION = {COMMAND_TRACER_NAME, attach, follow, report_verdict, is_from_make};
+  static const struct supervision SUPERVISION = {COMMAND_TRACER_NAME, attach, follow, report_verdict, is_from_make, prepare_core_dump};
+  report_start();
   if (!CAN_OBSERVE || !share_verdict()) return;
   /* The tracer has none of the command's descriptors. */
   note_inherited_files();

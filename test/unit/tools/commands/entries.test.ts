@@ -18,8 +18,8 @@ test('any files fit into the outputs of one result, and none of those looks dama
     assert.ok(outputs.size < OUTPUTS_MAX, `seed ${seed}`)
     assert.ok(![...outputs].some(([name, bytes]) => isDamagedExtraOutput(name, bytes)), `seed ${seed}`)
     for (const [path, bytes] of files) {
-      const { output = '', offset = 0, size = 0 } = places.get(path) ?? {}
-      assert.deepEqual(outputs.get(output)?.subarray(offset, offset + size), bytes, `seed ${seed}`)
+      const { output = '', offset = 0 } = places.get(path) ?? {}
+      assert.deepEqual(outputs.get(output)?.subarray(offset, offset + bytes.length), bytes, `seed ${seed}`)
     }
   }
 })
@@ -27,11 +27,13 @@ test('any files fit into the outputs of one result, and none of those looks dama
 test('a list from another machine names only plain paths, variables and known facts', () => {
   const isTaken = (input: string) => entryIn(isList, entryResult({ inputs: [input], staysHere: false })) !== undefined
   assert.deepEqual(
-    ['f/usr/bin/sh', 'p/', 'n/src', 'vUSER', 'd'].filter((input) => !isTaken(input)),
+    ['f/usr/bin/sh', 'p/', 'n/src', 'vUSER', 'd', 'mhost', 'p/dev/nvidia0', 'x/src'].filter((input) => !isTaken(input)),
     [],
   )
   assert.deepEqual(
-    ['f/dev/zero', 'f/proc/kmsg', 'f/usr/../dev/zero', 'frelative', 'f/a\0b', 'v', 'x', ''].filter(isTaken),
+    ['f/dev/zero', 'f/proc/kmsg', 'f/usr/../dev/zero', 'frelative', 'f/a\0b', 'v', 'x', 'x/dev/zero', 'q', ''].filter(
+      isTaken,
+    ),
     [],
   )
 })
