@@ -20,6 +20,8 @@ const FILES = {
   'sdk/bin/arm-none-eabi-gcc': `#!/bin/sh\nexec ${GCC} "$@"\n`,
   'sdk/bin/flasher': '#!/bin/sh\n',
   'sdk/arm-none-eabi/include/board.h': '',
+  // Linked statically, so what it starts finds the wrappers in PATH.
+  'static.c': '#include <unistd.h>\nint main(int n, char **v) { return execvp(v[1], v + 1); }\n',
   // As Go does it: the path is normalized, and the program gets its bare name.
   'bare.c': `#include <unistd.h>\nint main(void) { return execl("${GCC}", "gcc", "-g", "-c", "a.c", (char *)0); }\n`,
   'CMakeLists.txt': 'cmake_minimum_required(VERSION 3.16)\nproject(example C)\nadd_library(a a.c)\n',
@@ -75,9 +77,9 @@ for (const hasPreload of [true, false]) {
       const { project, hgbuild } = await prepare(t, hasPreload)
       project.write('Makefile', `all:\n${RECIPES.map((recipe) => `\t${recipe}\n`).join('')}`)
       await hgbuild('make', '-j1', `CC=${GCC}`)
-      // stdbuf is no build tool, so what it starts runs without the library.
-      await hgbuild('sh', '-c', `stdbuf -oL make CC=${GCC}`)
-      for (const compiler of ['$(shell which gcc)', '$(realpath $(shell which gcc))', 'stdbuf -oL gcc']) {
+      await project.run(GCC, '-static', 'static.c', '-o', 'static')
+      await hgbuild('sh', '-c', `./static make CC=${GCC}`)
+      for (const compiler of ['$(shell which gcc)', '$(realpath $(shell which gcc))', './static gcc']) {
         project.write('Makefile', `all:\n\t${compiler} -c a.c\n`)
         assert.match(await hgbuild('make', '-j1'), /: 1 compile: /, compiler)
       }
@@ -91,7 +93,8 @@ for (const hasPreload of [true, false]) {
 
     test('CMake records no path of ours, whoever starts it', { skip: missing('cmake') }, async (t) => {
       const { project, hgbuild } = await prepare(t, hasPreload)
-      await hgbuild('sh', '-c', 'stdbuf -oL cmake -S . -B tree --toolchain toolchain.cmake')
+      await project.run(GCC, '-static', 'static.c', '-o', 'static')
+      await hgbuild('sh', '-c', './static cmake -S . -B tree --toolchain toolchain.cmake')
       assert.doesNotMatch(project.read('tree/CMakeCache.txt'), /compilers\/(?:path|abs)-/)
       await project.forget()
       await project.run('cmake', '--build', 'tree')

@@ -98,8 +98,13 @@ suite('installations and settings of Rust', { skip }, () => {
 
   test('the summary names a wrapper that hides the compiles, and a workspace wrapper adds no message', async () => {
     const project = library()
-    const hidden = await project.fromScratch(`RUSTC_WRAPPER=prlimit RUSTC=${NEWEST_RUST_BIN}/rustc hgbuild cargo check`)
-    assert.match(hidden.stderr, /prlimit hid cargo’s compiles from the mesh; unset RUSTC_WRAPPER/)
+    await project.run(
+      `echo 'int main(int n, char **v) { return execv(v[1], v + 1); }' | gcc -std=c89 -w -static -o ${root}/unseen -xc -`,
+    )
+    const hidden = await project.fromScratch(
+      `RUSTC_WRAPPER=${root}/unseen RUSTC=${NEWEST_RUST_BIN}/rustc hgbuild cargo check`,
+    )
+    assert.match(hidden.stderr, /unseen hid cargo’s compiles from the mesh; unset RUSTC_WRAPPER/)
     const both = await project.fromScratch('RUSTC_WRAPPER=hgbuild RUSTC_WORKSPACE_WRAPPER=env cargo check -q')
     assert.deepEqual([both.exitCode, both.stderr], [0, ''])
   })
