@@ -102,7 +102,7 @@ suite(`what ${LAST_RELEASE.version} offered and stored`, { skip: releasedMissing
     await old.run('hg node stop')
     await present.start()
     assert.match(await present.run('hgbuild --cache-commands make'), /1 other command \(0 cached\)/)
-    assert.match(await present.run('hg why'), /has not run with these inputs before/)
+    assert.match((await present.attempt('hg why')).stdout, /has not run with these inputs before/)
   })
 })
 
