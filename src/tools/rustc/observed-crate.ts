@@ -9,7 +9,7 @@ import { sourceMarker } from './rustc-identity.ts'
 import { keyedVariables } from './variables.ts'
 
 /** Change it when the rules for a crate's inputs change. */
-const REVISION = 'crate 7'
+const REVISION = 'crate 6'
 /** The values of these are not part of a crate's hash. */
 const LOCATIONS: readonly string[] = ['--out-dir', '--extern', '-L']
 const NAMED_PLACEHOLDER = new RegExp(`${PLACEHOLDER}(\\w+)`, 'g')

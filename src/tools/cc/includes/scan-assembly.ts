@@ -1,3 +1,4 @@
+import { assemblerInputsInC } from '../preprocessed/assembler-inputs.ts'
 import { purposeAt } from './directive-line.ts'
 import { isWord } from './source-text.ts'
 import type { TextScanner } from './text-scanner.ts'
@@ -44,6 +45,20 @@ export function scanAssembly(scanner: TextScanner, at: number): void {
     return
   }
   if (inString ? mayNameInString(text, end) : mayName(text, at, end)) giveUp()
+}
+
+/** A literal that ends within `.incbin` or `.include`, or an escape for one of their characters. */
+const OBSCURED = /\.(?:in?|inc[bl][iud]{0,2})?"\s*"[bcdeilnu]|\\(?:x0*(?:2e|[4-7][\da-f])|0?56|1[0-6][0-7])/i
+/** The same where a macro supplies the rest. */
+const UNFINISHED = /\b(?:__)?asm(?:__)?\b[^;\n]{0,256}\.(?:in?|inc[bl][iud]{0,2})"\s*[#\w]/i
+
+/** Gives up if the directive shows only once the compiler has joined and decoded the literals. */
+export function scanObscuredAssembly({ text, findings }: TextScanner): void {
+  if (!text.includes('asm')) return
+  const found = OBSCURED.test(text) ? assemblerInputsInC(text) : { inputs: [] }
+  const isKnown = (name: string) => text.includes(`.incbin \\"${name}`) || text.includes(`.include \\"${name}`)
+  if (UNFINISHED.test(text) || ('inputs' in found && !found.inputs.every(({ name }) => isKnown(name))))
+    findings.opaque ??= 'assembler-include'
 }
 
 const DIRECTIVE = /^\.inc(?:bin|lude)/i

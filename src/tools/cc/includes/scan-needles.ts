@@ -1,5 +1,5 @@
 import { scanFirstPieces } from './pasted-names.ts'
-import { scanAssembly } from './scan-assembly.ts'
+import { scanAssembly, scanObscuredAssembly } from './scan-assembly.ts'
 import { scanBuiltinMacro, scanBuiltinPastes } from './scan-builtin-macros.ts'
 import { scanProbe } from './scan-probe.ts'
 import { isWord } from './source-text.ts'
@@ -57,6 +57,7 @@ export function scanNeedles(scanner: TextScanner): void {
   }
   scanBuiltinPastes(scanner)
   scanFirstPieces(scanner)
+  scanObscuredAssembly(scanner)
   scanner.findings.hasUnicodeSpace ||= hasUnicodeSpace(scanner)
 }
 

@@ -339,3 +339,9 @@ test('a Unicode space is noticed in code, but not in comments and strings', () =
     assert.equal(scanOf(`/*${space}*/ char *s = "${space}"; int caf\u00e9;\n`).hasUnicodeSpace, false, space)
   }
 })
+
+test('an assembler directive that is split or escaped makes the scanner give up', () => {
+  for (const name of ['".i" "ncbin', '"." "incbin', '".incl"\n"ude', '"\\056incbin', '".\\x69" "ncbin', '".in" REST "'])
+    assert.equal(scanOf(`__asm__(${name} \\"x.bin\\"");\n`).opaque, 'assembler-include', name)
+  assert.equal(scanOf('char *s = "end." "in \\x41"; __asm__(".incbin \\"x.bin\\"");\n').opaque, undefined)
+})
