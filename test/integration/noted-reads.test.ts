@@ -95,7 +95,9 @@ async function pathsReadBy(work: () => Promise<unknown>): Promise<readonly strin
   syncBuiltinESMExports()
   try {
     await work()
-    return [...new Set(spies.flatMap((spy) => spy.mock.calls.map((call) => String(call.arguments[0]))))]
+    return [
+      ...new Set(spies.flatMap((spy) => spy.mock.calls.map((call) => String(call.arguments[0]).replace(/\/\.$/, '')))),
+    ]
   } finally {
     mock.restoreAll()
     syncBuiltinESMExports()

@@ -48,6 +48,22 @@ suite('installed by an ordinary user, hybridgrid builds, and leaves nothing when
     assert.equal(await user.run('env', 'PATH=/nonexistent', ...withoutNode), 'built\n')
     await user.run('npm', 'uninstall', '-g', 'hybridgrid')
     assert.deepEqual(user.find(/^(?!\.npm\/).*hybridgrid/), [])
+
+    // macOS would remove `DYLD_*` variables from a script's environment.
+    const asMac = join(folder, 'mac.cjs')
+    writeFileSync(
+      asMac,
+      "if (process.argv[1].endsWith('mac-link.js')) Object.defineProperty(process, 'platform', { value: 'darwin' })",
+    )
+    await user.run(
+      'sh',
+      '-c',
+      'NODE_OPTIONS="--require $1" npm install -g --offline "$0"/hybridgrid-*.tgz',
+      folder,
+      asMac,
+    )
+    assert.match(await user.run('readlink', 'global/bin/hgbuild'), /\/dist\/launcher$/m)
+    await buildsAndGoes(t, user)
   })
 
   for (const options of [[], ['--ignore-scripts']]) {
