@@ -28,5 +28,9 @@ if (!process.argv.includes('--undo')) {
     'src/**/*.h',
   ]
   writeFileSync(WHOLE, text)
-  writeFileSync(DESCRIPTION, `${JSON.stringify({ ...description, files: packed }, undefined, 2)}\n`)
+  const packedScripts = { postinstall: 'node bin/mac-link.js' }
+  writeFileSync(
+    DESCRIPTION,
+    `${JSON.stringify({ ...description, scripts: packedScripts, files: packed }, undefined, 2)}\n`,
+  )
 }

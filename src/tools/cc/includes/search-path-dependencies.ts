@@ -41,7 +41,7 @@ export function watchInstallation(
 /** Where clang looks for a libc++ that was installed with it. Its resource directory is `PREFIX/lib/clang/VERSION`. */
 function besideClang(driver: string, { resources }: DefaultSearchPath): readonly string[] {
   const prefixes = resources === undefined ? [] : [folderOf(folderOf(driver)), folderOf(folderOf(folderOf(resources)))]
-  return [...new Set(prefixes)].flatMap((prefix) => [`${prefix}/include`, `${prefix}/include/c++`])
+  return [...new Set(prefixes)].map((prefix) => `${prefix}/include/c++`)
 }
 
 /** The directories in which drivers look for subdirectories by target or by version. */
