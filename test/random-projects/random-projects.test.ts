@@ -19,8 +19,8 @@ const SEEDS = {
   alone: { calls: [22, 27], recipes: [0], includes: [17, 29, 40, 50] },
   trees: { calls: [12, 14], recipes: [6, 10, 11, 13], includes: [5, 94, 363] },
 } as const
-/** The scanner gives up on a backslash in a header's name, and on a macro in `#embed`. */
-const INCLUDES_WITHOUT_TREE: readonly number[] = [17, 50]
+/** The scanner gives up on a macro in `#embed`. */
+const INCLUDES_WITHOUT_TREE: readonly number[] = [50]
 
 const TOOLS = ['gcc', 'g++', 'clang', 'clang++', 'make', 'ninja', 'python3']
 const missing = TOOLS.filter((tool) => spawnSync(tool, ['--version']).status !== 0)

@@ -31,6 +31,7 @@ const SHIPPED_VARIABLES: ReadonlySet<string> = new Set([
 /** Variables that are only read locally. They affect which compiler runs, its options or its diagnostics format. */
 const RELEVANT_VARIABLES: readonly string[] = [
   'BASH_ENV',
+  ...['CCACHE_BASEDIR', 'CCACHE_CC', 'CCACHE_COMPILER', 'CCACHE_CONFIGPATH', 'CCACHE_DIR', 'CCACHE_PATH'],
   'COLORTERM',
   'COLUMNS',
   'CXX_MODULE_MAPPER',
@@ -51,6 +52,7 @@ const RELEVANT_VARIABLES: readonly string[] = [
   'TERMINFO_DIRS',
   'TOOLCHAINS',
   'TZ',
+  'XDG_CONFIG_HOME',
 ]
 
 /** Filters a call's `NAME=value` variables down to those that can affect the compile. */

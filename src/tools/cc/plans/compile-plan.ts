@@ -191,6 +191,12 @@ function remotePlan(
     tree?.distributable === true &&
     invocation.environment === undefined &&
     (peer === undefined || treePacker.mayGoTo(peer, toolchain))
+  /** Between Linux machines, users expect equal objects, and that they are cached. Elsewhere, most would stay local. */
+  const expectsExact = (peer: PeerId) => {
+    const { os, sandboxed } = components.peers().find(({ id }) => id === peer)?.announcement ?? {}
+    const isContainer = process.platform === 'linux' && os === 'linux' && !sandboxed
+    return treePacker.mayGoTo(peer, toolchain) || (isContainer && !treePacker.sharesDebugInfo(call.env))
+  }
   let text: Preprocessed | LocalReason | undefined
 
   return {
@@ -213,10 +219,8 @@ function remotePlan(
       }
       if (typeof text === 'string') return text
       compile.check.noteText(text.files)
-      // Between machines that share input trees, users expect equal objects, and that they are cached.
       const isOptional = call.options.fallback && only === undefined && knownOutputs !== undefined
-      const expectsExact = isOptional && peer !== undefined && treePacker.mayGoTo(peer, toolchain)
-      return expectsExact && !isExact(invocation) ? 'text-unfit' : undefined
+      return isOptional && peer !== undefined && expectsExact(peer) && !isExact(invocation) ? 'text-unfit' : undefined
     },
 
     prefersBatches: (peer) =>

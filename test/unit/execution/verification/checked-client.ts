@@ -80,6 +80,10 @@ export class CheckedClient {
       random,
       dispatcher: { ...bench.components.dispatcher, acquire, reserve: () => undefined },
       treePacker: { ...bench.components.treePacker, pack: async (job: TreeJob) => this.#pack(job) },
+      runInNode: async (argv: readonly string[]) => {
+        const stdout = Buffer.from(`inputs: /${argv.at(-1)}\n`)
+        return { exitCode: 0, signal: undefined, stdout, stderr: new Uint8Array(), overflowed: false, cpuMs: 1 }
+      },
       compileOn: (async (at, { args, outputs: [output = ''], ahead }, _inputs, signal) => {
         const { object, cpuMs } = await this.#run(at, args, ahead === true, signal)
         const usage = { wallMs: cpuMs, userMs: cpuMs, systemMs: 0, maxRssBytes: 0 }
