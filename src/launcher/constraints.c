@@ -5,6 +5,10 @@
 #include <sched.h>
 #include <string.h>
 #include <sys/resource.h>
+#ifdef __linux__
+#include <sys/syscall.h>
+#include <unistd.h>
+#endif
 
 #include "constants.h"
 #include "crc32.h"
@@ -28,6 +32,8 @@ static uint32_t checksum_of_others(void) {
   sched_getaffinity(0, sizeof cores, &cores);
   const char *cgroups = system_text("/proc/self/cgroup");
   crc = add(add(crc, &cores, sizeof cores), cgroups, strlen(cgroups));
+  long io_priority = syscall(SYS_ioprio_get, 1 /* IOPRIO_WHO_PROCESS */, 0);
+  crc = add(crc, &io_priority, sizeof io_priority);
   int policy = sched_getscheduler(0);
 #elif defined PRIO_DARWIN_PROCESS
   int policy = getpriority(PRIO_DARWIN_PROCESS, 0); /* Set by `taskpolicy -b`. */

@@ -101,7 +101,7 @@ export const LINKS: Readonly<Record<string, Link>> = {
   busybox: { words: ['busybox', 'sh', '-c', '"$@"; exit', 'sh'], runsInOldRoot: true },
   go: { words: ['@/bin/start-go'], weight: 2, runsInOldRoot: true },
   'small-thread': { words: ['@/bin/start-dynamic', 'thread', '@/sdk/sh', '-c', 'exec "$@"', 'sh'] },
-  ...starters('dynamic', { isFollowed: true }),
+  ...starters('dynamic', {}),
   ...starters('static', { runsInOldRoot: true }),
   // These cannot run with the library that fakeroot or Bear preloads.
   ...starters('i386', { groups: ['preload'] }),

@@ -106,7 +106,7 @@ test('of the tools that hide others beside a compiler, binutils stay themselves 
   assert.match(await project.run(...build, './static c99 -c a.c'), ONE_COMPILE)
 })
 
-test('a dynamically linked program sees the user’s PATH, and its compiles reach the node', {
+test('a program of the system sees the user’s PATH, and a project’s own gets no library', {
   skip: missing(),
 }, async (t) => {
   const project = new BuildFolder(t, {
@@ -114,7 +114,8 @@ test('a dynamically linked program sees the user’s PATH, and its compiles reac
     'show.c': '#include <stdio.h>\n#include <stdlib.h>\nint main(void) { return puts(getenv("PATH")) < 0; }\n',
     'build.awk': 'BEGIN { print ENVIRON["PATH"]; fflush(); system("gcc -c a.c") }\n',
     'library.c': '#include <stdlib.h>\nint compile(void) { return system("gcc -O1 -c a.c"); }\n',
-    'main.c': 'int compile(void);\nint main(void) { return compile(); }\n',
+    'main.c':
+      '#include <stdlib.h>\nint compile(void);\nint main(void) { return compile(); }\nchar *getenv(const char *name) { abort(); }\n',
   })
   await project.run(
     'sh',

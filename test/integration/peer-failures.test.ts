@@ -14,7 +14,8 @@ test('hg doctor shows a compile that fails only on a peer, and none that fails e
   const mesh = await startOracleMesh('text')
   t.after(() => mesh.stop().then(() => rmSync(cwd, { recursive: true })))
   writeFileSync(join(cwd, 'data'), 'x')
-  writeFileSync(join(cwd, 'hidden.c'), '__asm__("\\056\\151nc\\142in \\"data\\"");\nint main(void) { return 0; }\n')
+  const hidden = '#define FIRST ".i"\n#define REST "ncbin \\"data\\""\n__asm__(FIRST REST);\n'
+  writeFileSync(join(cwd, 'hidden.c'), `${hidden}int main(void) { return 0; }\n`)
   writeFileSync(join(cwd, 'wrong.c'), 'int wrong = missing;\n')
   const run = (program: string, ...args: readonly string[]) =>
     runCommand([join(BIN, program), ...args], { cwd, env: { ...machineEnvironment(), ...mesh.env, HG_MDNS: 'off' } })

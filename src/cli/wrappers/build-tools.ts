@@ -20,7 +20,8 @@ export const COMPILE_RECORDERS: readonly string[] = ['bear']
 
 /**
  * Programs that start other programs during builds, with an optional version suffix (`python3.12`, `cmake3`). They
- * are examined once. Our library (preload.ts) examines any other program each time that it starts.
+ * are examined once. Our library (preload.ts) examines the system's other programs each time that they start, and is never
+ * loaded into compilers or a project's tests.
  */
 export const BUILD_TOOL_NAMES = [
   'sh|dash|bash|zsh|ksh|mksh|env|nice|ionice|nohup|setsid|taskset|time|timeout|xargs|find|flock|which',
@@ -101,7 +102,8 @@ export function isFollowable(
   if (file === undefined || isOneCompile([program, ...args])) return false
   const [, interpreter = file] = INTERPRETER.exec(headOf(file, LINE_BYTES).toString('latin1')) ?? []
   if (preloadableTools([interpreter]).length === 0 || (statSync(interpreter).mode & SET_ID) !== 0) return false
-  return !headOf(interpreter, HEAD_BYTES).includes(GO_NOTE, 'latin1')
+  const head = headOf(interpreter, HEAD_BYTES).toString('latin1')
+  return (OF_SYSTEM.test(interpreter) || STARTING_FUNCTION.test(head)) && !head.includes(GO_NOTE)
 }
 
 /** False only for a dynamically linked ELF program that has no means to start another, such as GNU's `strip`. */
@@ -113,6 +115,8 @@ export function mayStartPrograms(file: string): boolean {
 
 const INTERPRETER = /^#![ \t]*([^\s]+)/
 /** An entry of a program's table of dynamic symbols. */
+/** Any other program may be a project's own test, which gets the library only if it needs it. */
+const OF_SYSTEM = /^(?:\/usr)?\/s?bin\/|^\/usr\/(?:lib|local\/bin\/)/
 const STARTING_FUNCTION = /\0(?:exec[lv]p?e?|posix_spawnp?|system)\0/
 /** The type and name of the ELF note with a Go program's build ID. */
 const GO_NOTE = '\x04\0\0\0Go\0\0'

@@ -1,6 +1,7 @@
 #include "programs.h"
 
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "../compiler-name.h"
@@ -26,11 +27,17 @@ static bool is_tool_name(const char *name) {
   return false;
 }
 
-/* Whether this is a build tool, also one outside PATH, as in an SDK or a Python virtual environment. */
+/*
+ * Whether this is a build tool, also one outside PATH, as in an SDK or a Python virtual environment. A regular file with
+ * a relative path does not count: `./python` is what its project builds and tests.
+ */
 static bool is_tool(const char *path) {
+  struct stat file;
   if (!is_tool_name(base_name(path))) return false;
   /* A build may replace a tool with a program that rejects this library, such as one linked with AddressSanitizer. */
-  return is_recorded_file(path, table_lookup(path)) || can_preload(path, table_lookup("=loader"));
+  if (is_recorded_file(path, table_lookup(path))) return true;
+  bool is_installed = path[0] == '/' || (lstat(path, &file) == 0 && S_ISLNK(file.st_mode));
+  return is_installed && can_preload(path, table_lookup("=loader"));
 }
 
 /* Whether a script's first line names a build tool. */
@@ -49,12 +56,23 @@ struct route route_of(const char *path) {
   return (struct route){NULL, is_tool(path) || is_tool_script(path)};
 }
 
+/* Mirrored in src/cli/wrappers/build-tools.ts. */
+static bool is_of_system(const char *path) {
+  static const char *const FOLDERS[] = {"/bin/", "/sbin/", "/usr/bin/", "/usr/sbin/", "/usr/lib", "/usr/local/bin/", NULL};
+  for (const char *const *folder = FOLDERS; *folder != NULL; folder++)
+    if (strncmp(path, *folder, strlen(*folder)) == 0) return true;
+  return false;
+}
+
 enum starting starting_of_other(const char *path) {
   /* The first two may be our launcher. sccache leaves its compiles to a server, and sends it only PATH. */
   if (path == NULL || is_hgbuild(path) || looks_like_compiler(path) || is_sccache(path)) return STARTS_UNSEEN;
   char line[SHEBANG_MAX_BYTES];
   const char *interpreter = interpreter_of(line, path);
-  return starting_of(interpreter == NULL ? path : interpreter, table_lookup("=loader"));
+  const char *program = interpreter == NULL ? path : interpreter;
+  enum starting starting = starting_of(program, table_lookup("=loader"));
+  /* A project's own tests may replace functions that this library calls, or inspect their own process. */
+  return starting == STARTS_THROUGH_LIBC && !is_of_system(program) ? STARTS_UNSEEN : starting;
 }
 
 size_t search_bytes(const char *file, const char *folders) {

@@ -45,8 +45,11 @@ export function writesTimestamps(target: string): boolean {
 
 /** Whether a compiler has given that warning, or has rejected those variables. */
 export function reportsTimeMacro(stderr: Uint8Array): boolean {
-  return stderr.length > 0 && /W(?:error=)?date-time|SOURCE_DATE_EPOCH/.test(asBuffer(stderr).toString('latin1'))
+  return stderr.length > 0 && TIME_MESSAGE.test(asBuffer(stderr).toString('latin1'))
 }
+
+/** Both hold in any locale. gcc's error names the variable's largest value. */
+const TIME_MESSAGE = /W(?:error=)?date-time|SOURCE_DATE_EPOCH[^|]{0,400}253402300799/
 
 /** Whether an argument may silence that warning, or remove its name from the message. */
 export function hidesTimeWarning(arg: string): boolean {

@@ -75,7 +75,7 @@ function unmappedPaths(
   obstacles: readonly SharingObstacle[],
   found: FoundElsewhere,
 ): readonly string[] {
-  const causes = { 'debug-info': 'debug information (`-g`) names', 'file-macro': '`__FILE__` may name' }
+  const causes = { 'debug-info': 'debug information (`-g`) names', 'file-macro': '`__FILE__` or `assert` may name' }
   const known = Object.entries(causes).flatMap(([code, words]) => {
     const directories = obstacles.flatMap(({ cause, directory }) => (cause === code && directory) || [])
     return directories.length === 0 ? [] : `${words} ${directories.join(', ')}`

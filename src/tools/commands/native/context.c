@@ -36,11 +36,17 @@ static bool has_terminal(void) {
   return fd >= 0 && close(fd) == 0;
 }
 
+/* Adds a part of a fact by itself, so that runs which differ in one part prove nothing about the others. */
+static const char *with_part(const char *all, const char *input, const char *value) {
+  add(input, value);
+  return text("%s%s ", all, value);
+}
+
 static const char *limits(void) {
   const char *all = "";
   struct rlimit limit;
   for (int resource = 0; resource < RLIM_NLIMITS && getrlimit(resource, &limit) == 0; resource++)
-    all = text("%s%llu %llu ", all, (unsigned long long)limit.rlim_cur, (unsigned long long)limit.rlim_max);
+    all = with_part(all, text("mlimit%d", resource), text("%llu %llu", (unsigned long long)limit.rlim_cur, (unsigned long long)limit.rlim_max));
   return all;
 }
 
@@ -48,9 +54,16 @@ static const char *privileges(void) {
   static gid_t groups[65536]; /* The kernel's limit. */
   struct __user_cap_data_struct sets[2] = {{0}};
   syscall(SYS_capget, &(struct __user_cap_header_struct){_LINUX_CAPABILITY_VERSION_3, 0}, sets);
-  const char *all = text("%u %u %x %x", getuid(), getgid(), sets[0].effective, sets[1].effective);
-  for (int i = getgroups(sizeof groups / sizeof *groups, groups); i > 0; i--) all = text("%s %u", all, groups[i - 1]);
-  return all;
+  const char *member_of = text("%u", getgid());
+  for (int i = getgroups(sizeof groups / sizeof *groups, groups); i > 0; i--) member_of = text("%s %u", member_of, groups[i - 1]);
+  const char *all = with_part("", "muser", text("%u", getuid()));
+  all = with_part(all, "mcapabilities", text("%x %x", sets[0].effective, sets[1].effective));
+  return with_part(all, "mgroups", member_of);
+}
+
+static const char *priority(void) {
+  const char *all = with_part("", "mniceness", text("%d", getpriority(PRIO_PROCESS, 0)));
+  return with_part(all, "mscheduler", text("%ld", syscall(SYS_sched_getscheduler, 0)));
 }
 
 /* The model and its features, which a program can learn without a system call. */
@@ -80,7 +93,7 @@ void find_context(void) {
   add("mprocessor", processor());
   add("mmemory", text("%lu %u", memory.totalram, memory.mem_unit));
   add("mlimits", limits());
-  add("mpriority", text("%d %ld", getpriority(PRIO_PROCESS, 0), syscall(SYS_sched_getscheduler, 0)));
+  add("mpriority", priority());
   add("mprivileges", privileges());
   add("mterminal", has_terminal() ? "yes" : "no");
   add("mstdin", isatty(STDIN_FILENO) ? "terminal" : "other");
