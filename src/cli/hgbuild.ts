@@ -4,6 +4,7 @@ import { constants } from 'node:os'
 import { isatty } from 'node:tty'
 import { systemClock } from '../base/clock.ts'
 import { printableLines } from '../base/data/printable.ts'
+import { ENCODING_VARIABLE, NO_ENCODING_VARIABLE } from '../base/launcher/launcher-constants.ts'
 import { systemRandom } from '../base/random.ts'
 import { MADE_BY_PEERS } from '../toolchain/targets.ts'
 import { agentOf, holdBuild } from './agent-client.ts'
@@ -25,6 +26,7 @@ import { linksPrograms } from './wrappers/links-programs.ts'
 // Entry point of `hgbuild`, for the cases that the native launcher cannot handle alone.
 
 const { env } = process
+if (NO_ENCODING_VARIABLE in env) for (const name of [ENCODING_VARIABLE, NO_ENCODING_VARIABLE]) delete env[name]
 const state = takeProcessState(env)
 const ignored = state?.ignored ?? []
 ignoreSignals(ignored)

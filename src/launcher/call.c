@@ -206,8 +206,10 @@ void exec_node(char **args) {
   argv[1] = script;
   memcpy(argv + 2, args, (count + 1) * sizeof *argv);
   record_process_state();
+  if (getenv(ENCODING_VARIABLE) == NULL) setenv(NO_ENCODING_VARIABLE, "1", 1);
   for (size_t at = 0; at < sizeof nodes / sizeof *nodes; at++) {
     argv[0] = nodes[at];
     if (argv[0] != NULL) execv(argv[0], argv);
   }
+  unsetenv(NO_ENCODING_VARIABLE);
 }

@@ -11,6 +11,7 @@
 #define COMPILER_VARIABLE "HG_LINK_COMPILER"
 #define DEFAULT_PATH "/usr/local/bin:/usr/bin:/bin"
 #define DEFERRED_NODE_FILE "starting/deferred-node"
+#define ENCODING_VARIABLE "__CF_USER_TEXT_ENCODING"
 #define ENDED_BUILD "ended-build"
 #define EXIT_NOT_FOUND 127
 #define EXIT_NOT_RUNNABLE 126
@@ -26,6 +27,7 @@
 #endif
 #define NODE_STOPPED "the node stopped during the build; compiles ran locally while it was down"
 #define NO_COMPILER "/hybridgrid/no-compiler"
+#define NO_ENCODING_VARIABLE "HG_NO_TEXT_ENCODING"
 #define OWN_TRACER_NAME "hg-observer"
 #define PLUGIN_TRAPS_VARIABLE "HG_TRAPPED_PLUGIN_IMPORTS"
 #define PRELOAD_VARIABLE "HG_PRELOAD"
@@ -44,7 +46,7 @@
 #define TERMINALS_VARIABLE "HG_CAPTURED_TERMINALS"
 #define TRACED_VIEW " traced"
 #define TRAPS_VARIABLE "HG_TRAPPED_IMPORTS"
-#define VOLATILE_VARIABLES {"_", "PWD", "OLDPWD", "SHLVL", "HG_TERMINAL_COLUMNS", "__CF_USER_TEXT_ENCODING", NULL}
+#define VOLATILE_VARIABLES {"_", "PWD", "OLDPWD", "SHLVL", "HG_TERMINAL_COLUMNS", NULL}
 #define WRAPPER_MARK "hg-stands-in"
 #define LAUNCHER_CHILDREN_MAX 8
 #define LAUNCHER_FILES_MAX 64

@@ -19,10 +19,11 @@ export const STARTED_BUILD = 'started-build'
 /** Length of the random ID that identifies a build on its node. */
 export const BUILD_ID_BYTES = 8
 /** Variables that change between commands in one shell and do not affect how a build is started. */
-export const VOLATILE_VARIABLES: readonly string[] = [
-  ...['_', 'PWD', 'OLDPWD', 'SHLVL', 'HG_TERMINAL_COLUMNS'],
-  '__CF_USER_TEXT_ENCODING', // On macOS, CoreFoundation sets it while Node.js loads.
-]
+export const VOLATILE_VARIABLES: readonly string[] = ['_', 'PWD', 'OLDPWD', 'SHLVL', 'HG_TERMINAL_COLUMNS']
+/** On macOS, CoreFoundation sets it while Node.js loads. */
+export const ENCODING_VARIABLE = '__CF_USER_TEXT_ENCODING'
+/** Tells hgbuild.js that the user's environment lacked that variable. */
+export const NO_ENCODING_VARIABLE = 'HG_NO_TEXT_ENCODING'
 /** How long a build waits for a node to start. Most take a second, and a longer wait would cost more than it saves. */
 export const NODE_START_MS = 15_000
 /** A call that took no longer than this would end before a node has started. */

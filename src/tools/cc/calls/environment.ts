@@ -78,7 +78,6 @@ const UNCOMPARED_VARIABLES: ReadonlySet<string> = new Set([
   ...SHIPPED_VARIABLES,
   ...STARTING_VARIABLES,
   ...['PWD', 'OLDPWD', '_', 'LD_PRELOAD', 'DYLD_INSERT_LIBRARIES'],
-  '__CF_USER_TEXT_ENCODING', // A build has it only if it started through Node.js.
 ])
 
 /** The longest value that is sent. Lists of directories stand for options, and share their limit. */

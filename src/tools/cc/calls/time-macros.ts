@@ -48,8 +48,13 @@ export function reportsTimeMacro(stderr: Uint8Array): boolean {
   return stderr.length > 0 && TIME_MESSAGE.test(asBuffer(stderr).toString('latin1'))
 }
 
-/** Both hold in any locale. gcc's error names the variable's largest value. */
-const TIME_MESSAGE = /W(?:error=)?date-time|SOURCE_DATE_EPOCH[^|]{0,400}253402300799/
+/** The warning's name ends a message, perhaps in colour or in JSON. gcc's error has the variable's largest value in any locale. */
+const TIME_MESSAGE = /W(?:error=)?date-time[^\s'\xe2]|SOURCE_DATE_EPOCH[^|]{0,400}253402300799/
+
+/** Whether messages show that a compile was checked at all. A crash, for one, lists the command line. */
+export function showsTimeCheck(stderr: Uint8Array): boolean {
+  return asBuffer(stderr).includes(TIME_WARNING) || reportsTimeMacro(stderr)
+}
 
 /** Whether an argument may silence that warning, or remove its name from the message. */
 export function hidesTimeWarning(arg: string): boolean {

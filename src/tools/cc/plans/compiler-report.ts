@@ -11,7 +11,13 @@ import type { CompileInvocation } from '../calls/invocation.ts'
 import { readingOptions } from '../calls/reading-options.ts'
 import { recordsCommandLine, writesCodeView } from '../calls/recorded-options.ts'
 import { hasPreprocessedSource } from '../calls/source-language.ts'
-import { hidesTimeWarning, reportsTimeMacro, TIME_WARNING, timeCheckVariables } from '../calls/time-macros.ts'
+import {
+  hidesTimeWarning,
+  reportsTimeMacro,
+  showsTimeCheck,
+  TIME_WARNING,
+  timeCheckVariables,
+} from '../calls/time-macros.ts'
 import type { CcComponents } from '../components.ts'
 import { preprocessorArgs, type QueriedCompile, queryPreprocessor } from './input-queries.ts'
 import { runCompiler } from './local-preprocessor.ts'
@@ -71,9 +77,9 @@ export class CompilerReport {
       ...(variables.length > 0 && { env: [...env, ...variables] }),
     })
     if (child === undefined) return undefined
-    const usesTime = mayCheckTime && reportsTimeMacro(child.stderr)
-    if (usesTime) this.#missedTime = Promise.resolve(true)
-    if (usesTime || (lists && asBuffer(child.stderr).includes(name))) return launcher.run(request)
+    if (mayCheckTime && reportsTimeMacro(child.stderr)) this.#missedTime = Promise.resolve(true)
+    const isShown = (mayCheckTime && showsTimeCheck(child.stderr)) || (lists && asBuffer(child.stderr).includes(name))
+    if (isShown) return launcher.run(request)
     if (mayCheckTime) this.noteNoTime()
     const listed = lists ? filesOfRule(files.read(path, PRINTED_MAX_BYTES)) : []
     if (listed.length > 0) this.#files = Promise.resolve(listed)

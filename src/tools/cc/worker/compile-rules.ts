@@ -14,7 +14,7 @@ import { compilesCxx } from '../calls/call-target.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import { isShippedVariable } from '../calls/environment.ts'
 import type { Tolerance } from '../calls/invocation.ts'
-import { reportsTimeMacro, TIME_WARNING, timeCheckVariables } from '../calls/time-macros.ts'
+import { showsTimeCheck, TIME_WARNING, timeCheckVariables } from '../calls/time-macros.ts'
 import { vouchedFor } from '../calls/unlisted-options.ts'
 import { isDiagnosticsFormat, withoutRecordedOptions } from '../diagnostics/choose-format.ts'
 import { FAMILIES } from '../families/families.ts'
@@ -155,7 +155,7 @@ async function compile(
   }
   // If the compiler was upgraded while the job waited or ran, nobody knows which version made the result.
   if (!(await ended(result.exitCode, result.stderr))) throw refused('toolchain-missing')
-  return checksTime && reportsTimeMacro(result.stderr) ? { ...result, exitCode: 1 } : result
+  return checksTime && showsTimeCheck(result.stderr) ? { ...result, exitCode: 1 } : result
 }
 
 /**
