@@ -39,7 +39,7 @@ export function isInert(ranges: readonly InertRange[], at: number): boolean {
   return start !== undefined && start <= at
 }
 
-/** Each takes some 50 bytes. SQLite's amalgamation has 40,000. */
+/** Bounds the memory for a large generated file, because each range is an object. */
 const RANGES_MAX = 500_000
 
 /** Ambiguous constructs: C has no raw strings, and in C90 `//*` is a slash and a comment. */

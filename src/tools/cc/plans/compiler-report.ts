@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { lazy } from '../../../base/collections/memoize.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { NULL_DEVICE } from '../../../base/paths/file-name.ts'
@@ -34,6 +35,11 @@ export class CompilerReport {
   readonly #components: CcComponents
   readonly #init: QueriedCompile
   readonly #scanned: Scanned
+  /** Each attempt asks, and the answer takes several passes over the command line. */
+  readonly #allowsTimeCheck = lazy(() => {
+    const { invocation } = this.#init
+    return dependsOnMacros(invocation) && this.#hidesAddedOptions() && !invocation.args.some(hidesTimeWarning)
+  })
   #files: Promise<readonly string[]> | undefined
   #missedTime: Promise<boolean | undefined> | undefined
 
@@ -45,10 +51,7 @@ export class CompilerReport {
 
   /** Whether a run can be asked to report every time macro, because none is expected. */
   get mayCheckTime(): boolean {
-    const { invocation } = this.#init
-    if (!dependsOnMacros(invocation) || !this.#hidesAddedOptions() || invocation.args.some(hidesTimeWarning))
-      return false
-    return expectedMacros(this.#scanned()?.timeMacros).length === 0
+    return this.#allowsTimeCheck() && expectedMacros(this.#scanned()?.timeMacros).length === 0
   }
 
   /** Call this when such a run has reported none. */
@@ -97,8 +100,7 @@ export class CompilerReport {
 
   /** All files that the compile reads, and as it spells them, those that it lacks. Empty if the compiler does not say. */
   files(): Promise<readonly string[]> {
-    const options = readingOptions(this.#init.invocation)
-    this.#files ??= this.#ask([...options, '-M', '-MG', '-MT', 'inputs']).then((child) => filesOfRule(child?.stdout))
+    this.#files ??= this.#ask(['-M', '-MG', '-MT', 'inputs']).then((child) => filesOfRule(child?.stdout))
     return this.#files
   }
 
@@ -106,18 +108,20 @@ export class CompilerReport {
   missesTime(): Promise<boolean | undefined> {
     const { invocation } = this.#init
     if (!dependsOnMacros(invocation)) return Promise.resolve(false)
-    this.#missedTime ??= this.#ask([
-      ...readingOptions(invocation).filter((arg) => !hidesTimeWarning(arg) && !/^-(?:W[^,]*|pedantic.*)$/.test(arg)),
-      ...expectedMacros(this.#scanned()?.timeMacros).map((macro) => `-D${macro}=""`),
-      ...[TIME_WARNING, '-Wsystem-headers', '-Wno-builtin-macro-redefined', '-E', '-o', NULL_DEVICE],
-    ]).then((child) => (child?.exitCode === undefined ? undefined : reportsTimeMacro(child.stderr)))
+    this.#missedTime ??= this.#ask(
+      [
+        ...expectedMacros(this.#scanned()?.timeMacros).map((macro) => `-D${macro}=""`),
+        ...[TIME_WARNING, '-Wsystem-headers', '-Wno-builtin-macro-redefined', '-E', '-o', NULL_DEVICE],
+      ],
+      readingOptions(invocation).filter((arg) => !hidesTimeWarning(arg) && !/^-(?:W[^,]*|pedantic.*)$/.test(arg)),
+    ).then((child) => (child?.exitCode === undefined ? undefined : reportsTimeMacro(child.stderr)))
     return this.#missedTime
   }
 
   /** Only a launcher can run the compiler in its own container, and only until it ends. Never rejects. */
-  #ask(options: readonly string[]): Promise<ChildResult | undefined> {
+  #ask(mode: readonly string[], options?: readonly string[]): Promise<ChildResult | undefined> {
     const { call, invocation } = this.#init
-    const args = preprocessorArgs(invocation, options)
+    const args = preprocessorArgs(invocation, mode, options)
     return hasOtherView(this.#components, call)
       ? runCompiler(this.#components, call, args, PRINTED_MAX_BYTES).catch(() => undefined)
       : queryPreprocessor(this.#components, this.#init, args, this.#components.scannerChecks.stopping)

@@ -6,6 +6,7 @@ import { noting } from '../../../inputs/dependencies.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
+import { readingOptions } from '../calls/reading-options.ts'
 import type { CcComponents } from '../components.ts'
 
 /** Preprocessing takes seconds at most. This ends a run that waits for a pipe. */
@@ -17,12 +18,13 @@ export interface QueriedCompile {
   readonly toolchain: Toolchain
 }
 
-/** The arguments that have a call's source read with these options. */
+/** The arguments that run a call's preprocessor with `mode`, by default with all options that affect it. */
 export function preprocessorArgs(
-  { language, source }: CompileInvocation,
-  options: readonly string[],
+  invocation: CompileInvocation,
+  mode: readonly string[],
+  options = readingOptions(invocation),
 ): readonly string[] {
-  return [...options, '-x', language, source]
+  return [...options, ...mode, '-x', invocation.language, invocation.source]
 }
 
 /**

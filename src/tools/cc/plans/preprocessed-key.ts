@@ -10,7 +10,7 @@ import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
 import type { Uncached } from '../../../cache/uncached.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
-import { optionIn, readingOptions } from '../calls/reading-options.ts'
+import { optionIn } from '../calls/reading-options.ts'
 import { hasPreprocessedSource, isAssembly, LANGUAGES } from '../calls/source-language.ts'
 import { vouchedFacts } from '../calls/unlisted-options.ts'
 import type { CcComponents } from '../components.ts'
@@ -119,12 +119,7 @@ async function preprocess(
   const { namesUsedHeader } = FAMILIES[compile.invocation.family].precompiled
   // `-dD` keeps the definitions of macros, which debug information and warnings may depend on.
   const mode = ['-E', '-dD', '-v', ...namesUsedHeader, '-MD', '-MF', list, '-MT', 'inputs']
-  const child = await queryPreprocessor(
-    components,
-    compile,
-    preprocessorArgs(compile.invocation, [...readingOptions(compile.invocation), ...mode]),
-    signal,
-  )
+  const child = await queryPreprocessor(components, compile, preprocessorArgs(compile.invocation, mode), signal)
   const rule = child?.exitCode === 0 ? files.read(list, SOURCE_MAX_BYTES) : undefined
   unlink(list, () => undefined) // A run that failed may not have written it.
   if (child?.overflowed) return { reason: 'input-too-large' }

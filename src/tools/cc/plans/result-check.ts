@@ -15,7 +15,6 @@ import { splitConfigFiles } from '../calls/config-file-options.ts'
 import { listsAllInputs } from '../calls/dependency-options.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import { hasRandomName } from '../calls/random-names.ts'
-import { readingOptions } from '../calls/reading-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { reportsTimeMacro } from '../calls/time-macros.ts'
 import type { CcComponents } from '../components.ts'
@@ -91,7 +90,7 @@ export class ResultCheck {
     if (hasOtherView(this.#components, this.#init.call)) return undefined
     this.watchInputs()
     const { stopping } = this.#components.scannerChecks
-    const args = preprocessorArgs(this.#init.invocation, [...readingOptions(this.#init.invocation), '-E', '-w'])
+    const args = preprocessorArgs(this.#init.invocation, ['-E', '-w'])
     const child = await queryPreprocessor(this.#components, this.#init, args, stopping)
     if (child?.exitCode !== 0 || child.overflowed || (await this.#change(undefined)) !== undefined) return undefined
     const text = asBuffer(child.stdout).toString('latin1')
