@@ -4,9 +4,9 @@ import { keepFolder } from '../../scripts/packages/keep-folder.ts'
 import { buildReleased, LAST_RELEASE } from '../../test/integration/versions/released-program.ts'
 import type { Host } from '../../test/lab/host.ts'
 import { cacheFolder, copyTree } from '../../test/lan/builds/debian-source.ts'
-import type { Contender } from './contender.ts'
+import type { Contender, Deployed, Field } from './contender.ts'
 import { DAEMON_MAX_MS } from './daemons.ts'
-import { hybridgrid, startNodes } from './hybridgrid.ts'
+import { hybridgrid, hybridgridCompatible, startNodes } from './hybridgrid.ts'
 import { warmNodes } from './warm-nodes.ts'
 
 /** A built checkout of a release, which is made on first use and kept. */
@@ -28,15 +28,25 @@ export const released: Contender = {
   name: LAST_RELEASE.version,
   packages: { ...hybridgrid.packages, git: 'git' },
   version: ['echo', LAST_RELEASE.version],
-  start: async (field) => {
-    const bin = join(await releasedCheckout(), 'bin')
-    const launch = (host: Host) => {
-      const options = [...(host.hasQuota ? [] : ['--slots', '4']), ...(field.workers.length === 0 ? ['--no-mdns'] : [])]
-      const log = join(host.folder, 'node.log')
-      return host.spawn([join(bin, 'hg'), 'node', 'start', ...options], { log, timeoutMs: DAEMON_MAX_MS })
-    }
-    const deployed = await startNodes(field, { launch, bin })
-    await warmNodes(field, deployed)
-    return deployed
-  },
+  start: (field) => startReleased(field, []),
+}
+
+/** The last release with `hgbuild --compatible`. */
+export const releasedCompatible: Contender = {
+  ...released,
+  settings: hybridgridCompatible.settings,
+  mixesCompilers: true,
+  start: (field) => startReleased(field, ['--compatible']),
+}
+
+async function startReleased(field: Field, options: readonly string[]): Promise<Deployed> {
+  const bin = join(await releasedCheckout(), 'bin')
+  const launch = (host: Host) => {
+    const settings = [...(host.hasQuota ? [] : ['--slots', '4']), ...(field.workers.length === 0 ? ['--no-mdns'] : [])]
+    const log = join(host.folder, 'node.log')
+    return host.spawn([join(bin, 'hg'), 'node', 'start', ...settings], { log, timeoutMs: DAEMON_MAX_MS })
+  }
+  const deployed = await startNodes(field, { launch, bin, options })
+  await warmNodes(field, deployed)
+  return deployed
 }

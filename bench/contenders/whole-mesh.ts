@@ -1,7 +1,8 @@
 import { setTimeout } from 'node:timers/promises'
 import { systemClock } from '../../src/base/clock.ts'
+import { fields, list } from '../../src/base/data/shape.ts'
+import { PEERS_MAX, TOOLCHAINS_MAX } from '../../src/base/limits/limits.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
-import { isWorkerList } from '../../src/status/snapshot.ts'
 import { eventually } from '../../test/lab/eventually.ts'
 import type { Host } from '../../test/lab/host.ts'
 import { compilersInstalled } from '../../test/lab/mesh.ts'
@@ -14,6 +15,9 @@ const LOOK_MS = 1_000
 /** Of a core, for each node: one that has nothing left to do takes a fifth of it. */
 const REST_SHARE = 0.04
 
+/** The part of a list of nodes that benchmarks read. They also run the last release, whose list has other fields. */
+export const isNodeList = list(fields({ toolchains: list(fields({}), TOOLCHAINS_MAX) }), PEERS_MAX + 1)
+
 /**
  * Waits until the nodes of all hosts know each other and the compilers of each. It asks them from outside: to start `hg peers` again and
  * again takes a small host the CPU that its node needs.
@@ -21,7 +25,7 @@ const REST_SHARE = 0.04
 export async function meshWhole(hosts: readonly Host[]): Promise<void> {
   const least = compilersInstalled()
   const knowsAll = async ({ home }: Host) => {
-    const listed = (await agentOf(home, systemClock)('peers', isWorkerList)) ?? []
+    const listed = (await agentOf(home, systemClock)('peers', isNodeList)) ?? []
     return listed.length === hosts.length && listed.every(({ toolchains }) => toolchains.length >= least)
   }
   for (const host of hosts) {

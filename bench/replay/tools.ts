@@ -1,13 +1,13 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isStats } from '../../src/status/job-listing.ts'
-import { isWorkerList } from '../../src/status/snapshot.ts'
 import { describeResult } from '../../test/lab/command.ts'
 import { eventually } from '../../test/lab/eventually.ts'
 import { ccacheHits } from '../contenders/cache-log.ts'
 import { endAll } from '../contenders/daemons.ts'
 import { SPARE_JOBS } from '../contenders/distcc.ts'
 import { PUMP_REPAIR } from '../contenders/distcc-pump.ts'
+import { isNodeList } from '../contenders/whole-mesh.ts'
 import type { Machine } from './machine.ts'
 import { DATA } from './programs.ts'
 import type { Plan } from './replay.ts'
@@ -73,7 +73,7 @@ async function startHybridgrid({ clients, workers }: Network, plan: Plan): Promi
     const isComplete = async () => {
       const response = await fetch(`http://127.0.0.1:${portOf(machine) + 1}/workers`).catch(() => undefined) // It is still starting.
       const seen: unknown = await response?.json()
-      return isWorkerList(seen) && seen.filter(({ toolchains }) => toolchains.length >= 2).length >= count
+      return isNodeList(seen) && seen.filter(({ toolchains }) => toolchains.length >= 2).length >= count
     }
     return eventually(`${machine.name} sees ${count} nodes with gcc and g++`, START_MAX_MS, isComplete, POLL_MS)
   }

@@ -1,5 +1,6 @@
 import { distcc } from '../contenders/distcc.ts'
 import { hybridgrid, hybridgridCompatible } from '../contenders/hybridgrid.ts'
+import { releasedCompatible } from '../contenders/last-release.ts'
 import { plain } from '../contenders/plain.ts'
 import { OURS_EXACT } from '../document/suite-table.ts'
 import { deskMachines } from '../main-suites/desk-machines.ts'
@@ -45,6 +46,7 @@ function deskSuite(
       { ...common, contender: plain, machines: 1, steps: ['cold'] },
       { ...common, contender: { ...hybridgrid, name: OURS_EXACT }, staysLocal: true, runs: 'on request' },
       { ...common, contender: hybridgridCompatible },
+      { ...common, contender: releasedCompatible, steps: ['cold'], runs: 'on request' },
       {
         ...common,
         contender: { ...hybridgridCompatible, name: WITHOUT_PI },

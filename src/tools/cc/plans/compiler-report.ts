@@ -22,7 +22,7 @@ import {
 import type { CcComponents } from '../components.ts'
 import { preprocessorArgs, type QueriedCompile, queryPreprocessor } from './input-queries.ts'
 import { runCompiler } from './local-preprocessor.ts'
-import { filesOfRule, isList, reportedIn } from './reported-inputs.ts'
+import { filesOfRule, isList } from './reported-inputs.ts'
 
 /** What the scanner has found out about a compile. Undefined if it gave up. */
 export type Scanned = () => { readonly timeMacros?: ClockUse } | undefined
@@ -89,13 +89,13 @@ export class CompilerReport {
     return child
   }
 
-  /** Whether a run has listed all its files by itself. */
-  isListed({ result, inputList }: Pick<Produced, 'result' | 'inputList'>): boolean {
+  /** Whether a run has listed all its files by itself. `reported`: those in the call's own dependency file. */
+  isListed({ inputList }: Pick<Produced, 'inputList'>, reported: () => readonly string[]): boolean {
     const { invocation } = this.#init
     if (!isPreprocessed(invocation)) return true
     if (isList(invocation) ? invocation.args.includes('-MM') : !listsAllInputs(invocation.dependency))
       return inputList !== undefined && invocation.dependency === undefined
-    return reportedIn(invocation, result).length > 0
+    return reported().length > 0
   }
 
   /** All files that the compile reads, and as it spells them, those that it lacks. Empty if the compiler does not say. */

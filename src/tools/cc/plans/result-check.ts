@@ -1,4 +1,5 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
+import { lazy } from '../../../base/collections/memoize.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { inFolder, isPrecompiledName } from '../../../base/paths/file-name.ts'
 import { type Moment, whyNothingToStore, whyNotStored } from '../../../cache/cacheable.ts'
@@ -206,9 +207,13 @@ export class ResultCheck {
     const { call, invocation } = this.#init
     const { tree, keyed } = this.#compile
     const { files, probed = [] } = (tree ?? keyed)?.inputs() ?? NO_PATHS
+    const reported = lazy(() => reportedIn(invocation, produced.result))
     // A worker's compiler sees no other files than the tree's, and a key from preprocessed text is the compiler's own.
     const isListed =
-      keyed?.tree === undefined || produced.readFrom === 'copies' || this.#isTextKnown || this.report.isListed(produced)
+      keyed?.tree === undefined ||
+      produced.readFrom === 'copies' ||
+      this.#isTextKnown ||
+      this.report.isListed(produced, reported)
     const listed = isListed ? [] : await this.report.files()
     const hasFailed = produced.exitCode !== 0
     // A driver that rejects an option reads nothing.
@@ -216,7 +221,7 @@ export class ResultCheck {
     if (!isListed && listed.length === 0 && mayHaveRead) return UNPROVEN
     const isMissing = (name: string) => wasSearched(name, probed) && !table.exists(inFolder(call.hello.cwd, name))
     const found = hasFailed ? listed.filter((name) => !isMissing(name)) : listed
-    const names = produced.inputList === undefined ? [...reportedIn(invocation, produced.result), ...found] : found
+    const names = produced.inputList === undefined ? [...reported(), ...found] : found
     const cause = firstUnknown(table, call.hello.cwd, names, files)
     return cause === undefined ? undefined : { reason: 'unlisted-input', cause }
   }
