@@ -10,7 +10,7 @@ import { startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
 import { BIN, type BuildSettings, CommandProject, waitForNextRun } from './command-project.ts'
 
-const skip = programsMissing('make', 'perl', 'gzip', 'setarch')
+const skip = programsMissing('make', 'perl', 'gzip', 'setarch', 'script')
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'hg-commands-')))
 let mesh: OracleMesh
 before(async () => {
@@ -77,6 +77,24 @@ test('so does the answer of `uname`, and other facts count until runs have agree
   await project.expect(2, under('setarch', '--uname-2.6'))
   await project.expect(0, under('prlimit', '--nofile=200'))
   await project.expect(2, under('prlimit', '--nofile=300'))
+})
+
+test('a terminal on standard input counts only if the answer can have an effect', { skip }, async () => {
+  const atTerminal = (make: string): BuildSettings => ({ tool: ['script', '-qec', make, '/dev/null'] })
+  const ignoring = [
+    { name: 'forced', script: ': > a; mv -f a b; rm -rf b; : > out' },
+    { name: 'Perl', script: "perl -e 'print 1' > out" },
+  ]
+  const asking = [
+    { name: 'a possible prompt', script: ': > a; rm a; : > out' },
+    { name: 'a prompt after all', script: ': > a; rm -f -I a; : > out' },
+    { name: 'a script in Perl', script: "perl -e 'print -t STDIN' > out" },
+    { name: 'another layer', script: "PERLIO=:unix perl -e 'print -t STDIN' > out" },
+  ]
+  const project = new CommandProject(root, mesh, [...ignoring, ...asking])
+  await project.warm(atTerminal('exec make -sk < /dev/null'))
+  await project.expect(ignoring.length + asking.length, atTerminal('exec make -sk < /dev/null'))
+  await project.expect(ignoring.length, atTerminal('exec make -sk'))
 })
 
 test('the third CI job in a new container hits, with nothing but an archive', {

@@ -7,4 +7,7 @@
 /* Call this when a thread has started a program. */
 void note_question(const struct thread *thread);
 
+/* Whether the program that a thread has just started asks once whether standard input is a terminal, and ignores the answer. */
+bool ignores_stdin_query(const struct thread *thread, const char *program);
+
 #endif

@@ -20,10 +20,10 @@ static bool is_captured_by_make(const char *name) {
   return stat(text("/proc/%d/fd/1", getppid()), &of_make) < 0 || of_make.st_ino != own.st_ino;
 }
 
-struct fields arguments_of(pid_t process) {
+struct fields strings_of(pid_t process, const char *file) {
   enum { CHUNK_BYTES = 4096 };
   struct bytes line = {0};
-  int fd = open(text("/proc/%d/cmdline", process), O_RDONLY | O_CLOEXEC);
+  int fd = open(text("/proc/%d/%s", process, file), O_RDONLY | O_CLOEXEC);
   for (ssize_t count; (count = read(fd, make_room(&line, CHUNK_BYTES), CHUNK_BYTES)) > 0;) line.length += (size_t)count;
   close(fd);
   return (struct fields){line.at, line.at + line.length, false};
@@ -50,7 +50,7 @@ enum origin find_origin(void) {
   struct bytes directories = {0};
   enum origin origin = RULE;
   for (pid_t first = getppid(), process = first; process > 0; process = parent_of(process)) {
-    struct fields arguments = arguments_of(process);
+    struct fields arguments = strings_of(process, "cmdline");
     const char *name = take_text(&arguments);
     if (process == first && is_captured_by_make(name)) return SHELL_FUNCTION;
     if (strcmp(base_name(name), "ctest") == 0) origin = TEST_OR_INSTALL;

@@ -18,7 +18,7 @@ enum origin {
 /* Also sets `command.build_directories`. */
 enum origin find_origin(void);
 
-/* A process's arguments, each of which ends with a NUL. */
-struct fields arguments_of(pid_t process);
+/* A process's arguments (`cmdline`) or variables (`environ`), each of which ends with a NUL. */
+struct fields strings_of(pid_t process, const char *file);
 
 #endif

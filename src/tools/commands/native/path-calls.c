@@ -154,6 +154,7 @@ bool note_program(struct thread *thread) {
   if (is_ours(program->path)) return true;
   programs_without_glibc++;
   note_question(thread);
+  thread->ignores_stdin_query = ignores_stdin_query(thread, program->path);
   note_read(program);
   note_loader(thread, program->path);
   return false;

@@ -110,6 +110,10 @@ void after_write(const struct thread *thread, const struct iovec *parts, size_t 
 
 void note_terminal_query(struct thread *thread, int fd, const char *fact) {
   const struct stat *file = file_of(thread, fd);
+  if (fd == STDIN_FILENO && *fact == 't' && thread->ignores_stdin_query) {
+    thread->ignores_stdin_query = false;
+    return;
+  }
   /* make gives its own standard input to only one command at a time, so that is part of the context and not of the key. */
   EACH_INHERITED(each) if (each->fd == STDIN_FILENO && is_inherited_as(thread, fd, each)) note_fact(ASKS_ABOUT_STDIN);
   bool is_terminal = S_ISCHR(file->st_mode) && !is_device(file, NULL_DEVICE);

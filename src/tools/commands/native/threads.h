@@ -10,6 +10,8 @@ struct thread {
   pid_t id;
   /* It runs a launcher, whose own reads are no inputs. */
   bool is_launcher, has_untraced_children;
+  /* Whether the answer to its next query about standard input has no effect. */
+  bool ignores_stdin_query;
   /* The call that it is in, and the entries that this names. `rule` is NULL if the call is of no interest. */
   bool is_in_call;
   /* Whether that call tells or passes on the cores that the thread may run on. */
