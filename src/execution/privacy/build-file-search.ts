@@ -40,6 +40,8 @@ interface Scope {
   readonly variables: Map<string, readonly string[]>
 }
 
+type Match = readonly [directory: string, names: readonly string[]]
+
 /**
  * Looks for a marked directory among all that a build's commands and build files name. It goes on to the build files that
  * those name, and to those of each named directory. Nothing is looked at twice.
@@ -52,6 +54,9 @@ export class BuildFileSearch {
   readonly #unmarked = new Set<string>()
   readonly #listings = new Map<string, ReadonlyMap<string, Dirent>>()
   readonly #realPaths = new Map<string, string>()
+  readonly #existing = new Map<string, boolean>()
+  readonly #matched = new Map<string, readonly Match[]>()
+  readonly #matchedDirectories = new Map<string, readonly string[]>()
   readonly #directories: string[] = []
 
   constructor(cache: BuildFileCache) {
@@ -88,8 +93,8 @@ export class BuildFileSearch {
       this.#addDefaultFiles({ cwd, env, variables: new Map() }, present)
     }
     this.#directories.length = 0
-    this.#realPaths.clear()
-    this.#listings.clear()
+    for (const known of [this.#realPaths, this.#listings, this.#existing, this.#matched, this.#matchedDirectories])
+      known.clear()
   }
 
   #addDefaultFiles(scope: Scope, names: readonly string[]): void {
@@ -106,21 +111,28 @@ export class BuildFileSearch {
   /** A relative path may start at the build tool's directory, or at `home`, that of the file. */
   #addWords({ names, patterns, included, variables }: BuildFileWords, scope: Scope, home: string): void {
     const bases = [...new Set([scope.cwd, home])]
-    for (const [name, values] of variables)
-      scope.variables.set(name, [...new Set([...values, ...(scope.variables.get(name) ?? [])])])
-    const valuesOf = (name: string) => [scope.env.get(name) || [], scope.variables.get(name) ?? []].flat()
-    const pathsOf = (word: string) =>
-      expansions(word, valuesOf).flatMap((each) => bases.flatMap((base) => this.#matches(base, each)))
-    for (const word of included) for (const path of pathsOf(word)) this.#addFile(path, scope)
+    for (const [name, assigned] of variables)
+      scope.variables.set(name, [...new Set([...assigned, ...(scope.variables.get(name) ?? [])])])
+    const values = new Map<string, readonly string[]>()
+    const valuesOf = (name: string) =>
+      getOrInsert(values, name, () => [scope.env.get(name) || [], scope.variables.get(name) ?? []].flat())
+    const matchesOf = (words: readonly string[]) =>
+      [...new Set(words.flatMap((word) => expansions(word, valuesOf)))].flatMap((word) =>
+        // `dir/*` stands for the directory, and not for all that is in it.
+        bases.flatMap((base) => this.#matches(resolve(base, word.replace(/(?:(?:^|(?<=\/))\*+\/*)+$/, '')))),
+      )
+    for (const [directory, inside] of matchesOf(included))
+      for (const name of inside) this.#addFile(join(directory, name), scope)
     for (const [directory, inside] of names)
       for (const base of bases) this.#addNames(resolve(base, directory), inside, scope)
-    for (const path of new Set(patterns.flatMap(pathsOf))) this.#addNames(dirname(path), [basename(path)], scope)
+    for (const [directory, inside] of matchesOf(patterns)) this.#addNames(directory, inside, scope)
   }
 
   #addNames(directory: string, names: readonly string[], scope: Scope): void {
     this.#check(directory)
+    const listing = this.#list(directory)
     for (const name of this.marked === undefined ? names : []) {
-      const entry = this.#list(directory).get(name)
+      const entry = listing.get(name)
       if (entry?.isFile() && BUILD_FILE.test(name)) this.#addFile(join(directory, name), scope)
       if (entry === undefined ? !/^\.{0,2}$/.test(name) : entry.isFile()) continue
       const real = this.#realPath(join(directory, name))
@@ -130,22 +142,27 @@ export class BuildFileSearch {
     }
   }
 
-  /** The paths that a word with wildcards matches. `dir/*` stands for the directory, and not for all that is in it. */
-  #matches(base: string, word: string): readonly string[] {
-    const path = resolve(base, word.replace(/(?:(?:^|(?<=\/))\*+\/*)+$/, ''))
-    const match = (pattern: string): readonly string[] => {
-      if (!pattern.includes('*')) return [pattern]
-      const name = new RegExp(
-        `^${basename(pattern)
-          .replace(/[^\w*]/g, '\\$&')
-          .replace(/\*+/g, '.*')}$`,
-      )
-      const parents = match(dirname(pattern)).filter((parent) => dirname(parent) !== parent)
-      return parents.flatMap((parent) =>
-        [...this.#list(parent).keys()].flatMap((each) => (name.test(each) ? join(parent, each) : [])),
-      )
-    }
-    return match(path)
+  /** The names that a path with wildcards matches, by directory. */
+  #matches(pattern: string): readonly Match[] {
+    if (!pattern.includes('*')) return [[dirname(pattern), [basename(pattern)]]]
+    return getOrInsert(this.#matched, pattern, () => {
+      const escaped = basename(pattern).replace(/[^\w*]/g, '\\$&')
+      const name = new RegExp(`^${escaped.replace(/\*+/g, '.*')}$`)
+      return this.#directoriesMatching(dirname(pattern)).flatMap((parent): Match[] => {
+        const names = [...this.#list(parent).keys()].filter((each) => name.test(each))
+        return names.length === 0 ? [] : [[parent, names]]
+      })
+    })
+  }
+
+  /** The root is left out, because a wildcard there stands for an unknown variable. */
+  #directoriesMatching(pattern: string): readonly string[] {
+    if (!pattern.includes('*')) return dirname(pattern) === pattern ? [] : [pattern]
+    return getOrInsert(this.#matchedDirectories, pattern, () =>
+      this.#matches(pattern).flatMap(([parent, names]) =>
+        names.flatMap((name) => (this.#list(parent).get(name)?.isFile() ? [] : join(parent, name))),
+      ),
+    )
   }
 
   #check(directory: string): void {
@@ -162,7 +179,7 @@ export class BuildFileSearch {
     const names = [...this.#list(directory).keys()]
     return names.length > 0
       ? names.some(resemblesMarker)
-      : MARKER_NAMES.some((name) => existsSync(join(directory, name)))
+      : this.#exists(directory) && MARKER_NAMES.some((name) => existsSync(join(directory, name)))
   }
 
   /** The listings show which names are links, which saves most system calls. */
@@ -171,16 +188,22 @@ export class BuildFileSearch {
       if (dirname(path) === path) return path
       const [parent, name] = [this.#realPath(dirname(path)), basename(path)]
       const entry = this.#list(parent).get(name)
-      const mayBeLink = entry?.isSymbolicLink() ?? existsSync(path)
+      const mayBeLink = entry?.isSymbolicLink() ?? this.#exists(path)
       return mayBeLink ? systemMarkerFiles.realPath(path) : join(parent, name)
     })
   }
 
   #list(directory: string): ReadonlyMap<string, Dirent> {
     return getOrInsert(this.#listings, directory, () => {
-      const entries = existsSync(directory) ? ifThere(() => readdirSync(directory, { withFileTypes: true })) : []
+      const entries = this.#exists(directory) ? ifThere(() => readdirSync(directory, { withFileTypes: true })) : []
       return new Map(entries?.map((entry) => [entry.name, entry]))
     })
+  }
+
+  /** Most words of a build file name nothing. */
+  #exists(path: string): boolean {
+    const parent = dirname(path)
+    return getOrInsert(this.#existing, path, () => (parent === path || this.#exists(parent)) && existsSync(path))
   }
 
   #isNew(id: string): boolean {
