@@ -1,10 +1,10 @@
 import { type Dirent, existsSync, readdirSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { AgingMap } from '../../base/collections/aging-map.ts'
-import { getOrInsert } from '../../base/collections/memoize.ts'
+import { getOrInsert, memoize } from '../../base/collections/memoize.ts'
 import { statStamp } from '../../base/files/file-stamp.ts'
 import { ifThere } from '../../base/files/if-there.ts'
-import { type BuildFileWords, buildFileWords, expansions } from './build-file-words.ts'
+import { allExpansions, type BuildFileWords, buildFileWords } from './build-file-words.ts'
 import { fileStat, textAtStart } from './file-parts.ts'
 import { MARKER_NAMES, resemblesMarker, systemMarkerFiles, withAncestors } from './marker.ts'
 import { isSourceName } from './source-records.ts'
@@ -19,6 +19,14 @@ const DEPENDENCY_FILE = /\.(?:d|Pl?o)$|depend\.make$/
 const OF_MAKE = ['VPATH', 'MAKEFILES', 'MAKEFLAGS']
 /** About twice the `build.ninja` of LLVM with clang. */
 const FILE_MAX_BYTES = 64 * 1024 ** 2
+
+/** Several times as many as the makefiles of a large project have. */
+const WILDCARDS_MAX = 4_096
+
+const wildcardTest = memoize((pattern: string) => {
+  const expression = new RegExp(`^${pattern.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '.*')}$`)
+  return (name: string) => expression.test(name)
+}, WILDCARDS_MAX)
 
 /** A file's words are kept while it is unchanged. */
 export class BuildFileCache {
@@ -113,14 +121,9 @@ export class BuildFileSearch {
     const bases = [...new Set([scope.cwd, home])]
     for (const [name, assigned] of variables)
       scope.variables.set(name, [...new Set([...assigned, ...(scope.variables.get(name) ?? [])])])
-    const values = new Map<string, readonly string[]>()
-    const valuesOf = (name: string) =>
-      getOrInsert(values, name, () => [scope.env.get(name) || [], scope.variables.get(name) ?? []].flat())
+    const valuesOf = (name: string) => [scope.env.get(name) || [], scope.variables.get(name) ?? []].flat()
     const matchesOf = (words: readonly string[]) =>
-      [...new Set(words.flatMap((word) => expansions(word, valuesOf)))].flatMap((word) =>
-        // `dir/*` stands for the directory, and not for all that is in it.
-        bases.flatMap((base) => this.#matches(resolve(base, word.replace(/(?:(?:^|(?<=\/))\*+\/*)+$/, '')))),
-      )
+      allExpansions(words, valuesOf).flatMap((word) => bases.flatMap((base) => this.#matches(resolve(base, word))))
     for (const [directory, inside] of matchesOf(included))
       for (const name of inside) this.#addFile(join(directory, name), scope)
     for (const [directory, inside] of names)
@@ -146,10 +149,12 @@ export class BuildFileSearch {
   #matches(pattern: string): readonly Match[] {
     if (!pattern.includes('*')) return [[dirname(pattern), [basename(pattern)]]]
     return getOrInsert(this.#matched, pattern, () => {
-      const escaped = basename(pattern).replace(/[^\w*]/g, '\\$&')
-      const name = new RegExp(`^${escaped.replace(/\*+/g, '.*')}$`)
+      const wanted = basename(pattern)
       return this.#directoriesMatching(dirname(pattern)).flatMap((parent): Match[] => {
-        const names = [...this.#list(parent).keys()].filter((each) => name.test(each))
+        const listing = this.#list(parent)
+        const names = wanted.includes('*')
+          ? [...listing.keys()].filter(wildcardTest(wanted))
+          : [wanted].filter((each) => listing.has(each))
         return names.length === 0 ? [] : [[parent, names]]
       })
     })

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 
 /** The words of a build file, a script or a command that may be paths. Too many are better than too few. */
@@ -69,8 +70,24 @@ function wordsOf(line: string): readonly string[] {
 const VALUES_MAX = 256
 const DEPTH_MAX = 8
 
+type ValuesOf = (name: string) => readonly string[] | undefined
+
+/** The last expansions of each file's words, with the values that they were made from. Builds mostly have the same. */
+const expanded = new WeakMap<readonly string[], { readonly used: Map<string, unknown>; readonly all: string[] }>()
+
+/** All that some words may stand for, without duplicates. `dir/*` stands for the directory, and not for all that is in it. */
+export function allExpansions(words: readonly string[], valuesOf: ValuesOf): readonly string[] {
+  const last = expanded.get(words)
+  if (last && [...last.used].every(([name, values]) => isDeepStrictEqual(values, valuesOf(name)))) return last.all
+  const used = new Map<string, ReturnType<ValuesOf>>()
+  const found = new Set(words.flatMap((word) => expansions(word, (name) => getOrInsert(used, name, valuesOf))))
+  const all = [...new Set(Array.from(found, (word) => word.replace(/(?:(?:^|(?<=\/))\*+\/*)+$/, '')))]
+  expanded.set(words, { used, all })
+  return all
+}
+
 /** All that a word may stand for. An unknown variable is the present directory at the start, and a wildcard elsewhere. */
-export function expansions(word: string, valuesOf: (name: string) => readonly string[] | undefined): readonly string[] {
+export function expansions(word: string, valuesOf: ValuesOf): readonly string[] {
   const found: string[] = []
   let stepsLeft = VALUES_MAX * DEPTH_MAX
   const expand = (text: string, depth: number): void => {
