@@ -84,17 +84,19 @@ test('a terminal on standard input counts only if the answer can have an effect'
   const ignoring = [
     { name: 'forced', script: ': > a; mv -f a b; rm -rf b; : > out' },
     { name: 'Perl', script: "perl -e 'print 1' > out" },
+    { name: 'the same terminal for messages', script: 'test -t 2; : > out' },
   ]
   const asking = [
+    { name: 'a copy of it', script: 'test -t 3 3<&0; : > out' },
     { name: 'a possible prompt', script: ': > a; rm a; : > out' },
     { name: 'a prompt after all', script: ': > a; rm -f -I a; : > out' },
     { name: 'a script in Perl', script: "perl -e 'print -t STDIN' > out" },
     { name: 'another layer', script: "PERLIO=:unix perl -e 'print -t STDIN' > out" },
   ]
   const project = new CommandProject(root, mesh, [...ignoring, ...asking])
-  await project.warm(atTerminal('exec make -sk < /dev/null'))
-  await project.expect(ignoring.length + asking.length, atTerminal('exec make -sk < /dev/null'))
-  await project.expect(ignoring.length, atTerminal('exec make -sk'))
+  await project.warm(atTerminal('exec make -sk'))
+  await project.expect(ignoring.length + asking.length, atTerminal('exec make -sk'))
+  await project.expect(ignoring.length, atTerminal('exec make -sk < /dev/null'))
 })
 
 test('the third CI job in a new container hits, with nothing but an archive', {

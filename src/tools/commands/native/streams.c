@@ -115,7 +115,8 @@ void note_terminal_query(struct thread *thread, int fd, const char *fact) {
     return;
   }
   /* make gives its own standard input to only one command at a time, so that is part of the context and not of the key. */
-  EACH_INHERITED(each) if (each->fd == STDIN_FILENO && is_inherited_as(thread, fd, each)) note_fact(ASKS_ABOUT_STDIN);
+  bool is_own_output = (fd == STDOUT_FILENO || fd == STDERR_FILENO) && is_stream(file); /* It is often the same terminal. */
+  EACH_INHERITED(each) if (each->fd == STDIN_FILENO && !is_own_output && is_inherited_as(thread, fd, each)) note_fact(ASKS_ABOUT_STDIN);
   bool is_terminal = S_ISCHR(file->st_mode) && !is_device(file, NULL_DEVICE);
   if (*fact == 'w' || (fd != STDIN_FILENO && (is_terminal || is_stream(file)))) note_fact(fact);
 }
