@@ -54,9 +54,12 @@ export class CommandRuns {
     const counted = jobs.expect(call.options.build)
     const finish = async () => {
       if (outcome.isQuick) return void this.#noteQuickRun(outcome, call, run)
-      const { reason, cause = '', stored }: Verdict = 'reason' in run ? run : await storeRun(this.#components, run)
+      const verdict: Verdict = 'reason' in run ? run : await storeRun(this.#components, run)
+      const { reason, cause = '', stored } = verdict
+      const reported = { reason, cause, cpuMs: outcome.cpuMs }
       const looked = 'key' in run ? run.key : outcome.looked // Where the next lookup ends, if the inputs stay.
-      this.noteRun({ ...outcome, looked }, call, { reason, cause, cpuMs: outcome.cpuMs })
+      this.noteRun({ ...outcome, looked }, call, reported)
+      if (verdict.isFutile) this.#leaveUntouched(outcome.name, PAUSE_MS, { kind: 'paused', run: reported })
       return { stored }
     }
     const failed = (error: unknown) => log.warn('a command could not be stored', { why: messageOf(error) })
@@ -69,7 +72,8 @@ export class CommandRuns {
   async #identify(run: ObservedRun): Promise<IdentifiedRun | Refusal> {
     const components = this.#components
     const { outcome, call, directories, inner, outputs } = run
-    const identity = await identifyRun(this.#variables, readListRecord(components, outcome.lists.at(-1)), run)
+    const listed = readListRecord(components, outcome.lists.at(-1))
+    const identity = await identifyRun(this.#variables, listed, run)
     if ('reason' in identity) return identity
     const written = Array.from(outputs.files.byPath, ([name, { size, head }]) => ({
       name,
@@ -84,7 +88,15 @@ export class CommandRuns {
     const asPrivate = isMadePrivate ? callOfCommand(components, { ...outcome, isPrivate: true }) : undefined
     if (asPrivate !== undefined) sharingOf(components, asPrivate, origins, written)
     const staysHere = identity.staysHere || inner.isPrivate
-    return { ...run, ...identity, isMadePrivate, hasUnknownOrigin, sharing: staysHere ? undefined : sharing }
+    const isListKnown = listed?.inputs.length === identity.inputs.length
+    return {
+      ...run,
+      ...identity,
+      isListKnown,
+      isMadePrivate,
+      hasUnknownOrigin,
+      sharing: staysHere ? undefined : sharing,
+    }
   }
 
   /** If it writes files, it goes on being observed, or nothing made from them could be shared. automake's many `mv` do not. */

@@ -35,6 +35,8 @@ const RUNS_APART_MIN_MS = 1_000
 
 export interface IdentifiedRun extends ObservedRun, ListEntry {
   readonly key: Sha256Hex
+  /** Whether its lookup has covered all its inputs. */
+  readonly isListKnown: boolean
   /** Undefined if nothing about it may leave this machine. */
   readonly sharing: Sharing | undefined
   /** Whether a secret or an inner call has made it private, whatever its paths and its build are. */
@@ -44,7 +46,11 @@ export interface IdentifiedRun extends ObservedRun, ListEntry {
 }
 
 /** Why a command had to run. The run's files are needed until `stored` has resolved. */
-export type Verdict = Refusal & { readonly stored?: Promise<void> }
+export type Verdict = Refusal & {
+  readonly stored?: Promise<void>
+  /** Set if observing it again would only confirm a result that its lookups do not reach. */
+  readonly isFutile?: boolean
+}
 
 /** Compares a run with earlier ones, and starts to store what follows from that. */
 export async function storeRun(components: CommandComponents, run: IdentifiedRun): Promise<Verdict> {
@@ -79,6 +85,8 @@ export async function storeRun(components: CommandComponents, run: IdentifiedRun
   const period = isDated ? agreedPeriod(first, own, offsets) : ALWAYS
   const version = nextVersion(components, key, period)
   const reason = isForced ? 'cache-off' : 'second-run'
+  // The lookup has followed the very list of this run, so another command has changed an input between the two.
+  if (hasResult && !isForced && key !== outcome.looked && run.isListKnown) return { reason: 'changed', isFutile: true }
   if (hasResult || version === RESULT_VERSIONS_MAX) return { reason }
   const stored = storeResult(components, run, { first, confirmed, period, version })
   components.cache.expectStore(stored, resultAt(key, period, version))
