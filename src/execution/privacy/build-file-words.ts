@@ -78,9 +78,11 @@ const expanded = new WeakMap<readonly string[], { readonly used: Map<string, unk
 /** All that some words may stand for, without duplicates. `dir/*` stands for the directory, and not for all that is in it. */
 export function allExpansions(words: readonly string[], valuesOf: ValuesOf): readonly string[] {
   const last = expanded.get(words)
-  if (last && [...last.used].every(([name, values]) => isDeepStrictEqual(values, valuesOf(name)))) return last.all
-  const used = new Map<string, ReturnType<ValuesOf>>()
-  const found = new Set(words.flatMap((word) => expansions(word, (name) => getOrInsert(used, name, valuesOf))))
+  if (last && [...last.used].every(([name, values]) => isDeepStrictEqual(values, valuesOf(name) ?? []))) return last.all
+  const used = new Map<string, readonly string[]>()
+  const found = new Set(
+    words.flatMap((word) => expansions(word, (name) => getOrInsert(used, name, () => valuesOf(name) ?? []))),
+  )
   const all = [...new Set(Array.from(found, (word) => word.replace(/(?:(?:^|(?<=\/))\*+\/*)+$/, '')))]
   expanded.set(words, { used, all })
   return all

@@ -75,7 +75,7 @@ export interface AgentWorld {
   readonly peers?: readonly PeerId[]
   readonly compileOn?: AgentComponents['compileOn']
   /** The tree that every compile has; without one it goes as text. */
-  readonly tree?: PackedTree
+  readonly tree?: PackedTree | undefined
   readonly cache?: AgentComponents['cache']
   /** Whether the mesh knew nothing of the compiles before, so that only who compiles is asked. */
   readonly unlucky?: boolean

@@ -31,7 +31,7 @@ const files = pathsIn('/', ['main.c']).map((input) => ({ ...input, stat }))
 const tree = { ...TREE, inputs: () => ({ files, probed: [] }) }
 
 const failsOnPi =
-  (error: Error): AgentWorld['compileOn'] =>
+  (error: Error): NonNullable<AgentWorld['compileOn']> =>
   async (peer) =>
     peer === PI ? Promise.reject(error) : compiled()
 
