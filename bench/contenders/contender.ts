@@ -71,6 +71,8 @@ export interface Contender extends ContenderDescription {
   readonly quietWhenIdle: boolean
   /** Set if its programs are not meant to equal a plain build's. */
   readonly mixesCompilers?: true
+  /** The built checkout from which the desk's machines get hybridgrid, if that is not this one. */
+  readonly checkout?: () => Promise<string>
   /** Begins with nothing remembered. A string says why it cannot be had here. */
   start(field: Field): Promise<Deployed | string>
 }

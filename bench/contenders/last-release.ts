@@ -28,25 +28,26 @@ export const released: Contender = {
   name: LAST_RELEASE.version,
   packages: { ...hybridgrid.packages, git: 'git' },
   version: ['echo', LAST_RELEASE.version],
-  start: (field) => startReleased(field, []),
+  start: startReleased,
 }
 
-/** The last release with `hgbuild --compatible`. */
+/** The last release on the desk, with `hgbuild --compatible`. */
 export const releasedCompatible: Contender = {
-  ...released,
-  settings: hybridgridCompatible.settings,
-  mixesCompilers: true,
-  start: (field) => startReleased(field, ['--compatible']),
+  ...hybridgridCompatible,
+  name: released.name,
+  packages: released.packages,
+  version: released.version,
+  checkout: releasedCheckout,
 }
 
-async function startReleased(field: Field, options: readonly string[]): Promise<Deployed> {
+async function startReleased(field: Field): Promise<Deployed> {
   const bin = join(await releasedCheckout(), 'bin')
   const launch = (host: Host) => {
     const settings = [...(host.hasQuota ? [] : ['--slots', '4']), ...(field.workers.length === 0 ? ['--no-mdns'] : [])]
     const log = join(host.folder, 'node.log')
     return host.spawn([join(bin, 'hg'), 'node', 'start', ...settings], { log, timeoutMs: DAEMON_MAX_MS })
   }
-  const deployed = await startNodes(field, { launch, bin, options })
+  const deployed = await startNodes(field, { launch, bin })
   await warmNodes(field, deployed)
   return deployed
 }

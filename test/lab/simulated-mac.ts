@@ -3,7 +3,7 @@ import { copyFileSync, globSync, mkdirSync, readdirSync, readlinkSync, symlinkSy
 import { join } from 'node:path'
 import { MAC_TOOLS, macToolsMissing } from '../setup/mac-tools.ts'
 import type { HostSystem } from './host.ts'
-import { copyPackage } from './package-copy.ts'
+import { copyPackage, REPOSITORY } from './package-copy.ts'
 import { labMissing } from './support.ts'
 
 /** Why a lab cannot have a simulated Mac here, for a test's `skip`; false where it can. */
@@ -53,8 +53,9 @@ export function simulatedMac(folder: string, shim?: string): HostSystem {
 export function macCodePath(
   folder: string,
   launcherFlags: readonly string[],
+  checkout?: string,
 ): HostSystem & { readonly program: string } {
-  const program = installHybridgrid(join(folder, '.system/hybridgrid'), launcherFlags)
+  const program = installHybridgrid(join(folder, '.system/hybridgrid'), launcherFlags, checkout)
   return {
     home: join(folder, 'Library/Application Support/hybridgrid'),
     env: { PATH: `${program}/bin:/usr/bin:/bin:/usr/sbin:/sbin` },
@@ -75,13 +76,12 @@ const ITERM2 = {
   __CFBundleIdentifier: 'com.googlecode.iterm2',
 } as const
 
-const REPOSITORY = join(import.meta.dirname, '../..')
 const DARWIN = join(import.meta.dirname, 'mac')
 
 /** A copy of the built package that takes itself for a Mac's. */
-function installHybridgrid(folder: string, launcherFlags: readonly string[] = []): string {
-  const dist = join(copyPackage(folder, join(DARWIN, 'darwin.js')), 'dist')
-  const sources = [...globSync(join(REPOSITORY, 'src/launcher/{,records/}*.c')), join(DARWIN, 'darwin.c')]
+function installHybridgrid(folder: string, launcherFlags: readonly string[] = [], checkout = REPOSITORY): string {
+  const dist = join(copyPackage(folder, join(DARWIN, 'darwin.js'), checkout), 'dist')
+  const sources = [...globSync(join(checkout, 'src/launcher/{,records/}*.c')), join(DARWIN, 'darwin.c')]
   const asDarwin = ['-U__linux__', '-D__APPLE__', `-I${DARWIN}`, '-include', 'mach-o/dyld.h', '-Wl,--wrap=wait4']
   execFileSync('gcc', ['-std=c11', ...asDarwin, ...launcherFlags, ...sources, '-o', join(dist, 'launcher')])
   return folder

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { debianMachinesMissing, debianRoot } from '../setup/debian-machines.ts'
 import { withoutConfinement } from './container.ts'
 import type { HostSystem } from './host.ts'
-import { copyPackage } from './package-copy.ts'
+import { copyPackage, REPOSITORY } from './package-copy.ts'
 import { labMissing } from './support.ts'
 
 /** The default target of LLVM's release for Windows. */
@@ -35,13 +35,15 @@ export function simulatedPc(folder: string): HostSystem {
 }
 
 /** The simulated PC, which also keeps this machine's other compilers. `program` is its own copy of the package. */
-export function pcWithLinuxCompilers(folder: string): HostSystem & { readonly program: string } {
+export function pcWithLinuxCompilers(folder: string, checkout = REPOSITORY): HostSystem & { readonly program: string } {
   const llvm = join(folder, LAYER, 'lib/llvm-19/bin')
   mkdirSync(llvm, { recursive: true })
   for (const name of ['clang.cfg', 'clang++.cfg']) writeFileSync(join(llvm, name), `--target=${PC_TARGET}\n`)
-  const program = copyPackage(join(folder, '.system/hybridgrid'), join(import.meta.dirname, 'pc/windows.js'))
+  const program = copyPackage(join(folder, '.system/hybridgrid'), join(import.meta.dirname, 'pc/windows.js'), checkout)
   // Like the supervisor of Windows, it then only limits compiles and measures their CPU time.
-  const supervisor = [...withoutConfinement(program), SUPERVISOR].map((word) => `'${word}'`).join(' ')
+  const supervisor = [...withoutConfinement(program), join(checkout, 'dist/sandbox')]
+    .map((word) => `'${word}'`)
+    .join(' ')
   writeFileSync(join(program, 'dist/sandbox'), `#!/bin/sh\nexec ${supervisor} "$@"\n`, { mode: 0o755 })
   const system = withDebian13(folder, [join(folder, LAYER)])
   return { ...system, env: { ...system.env, PATH: `${program}/bin:/usr/bin:/bin:/usr/sbin:/sbin` }, program }
@@ -55,7 +57,6 @@ export function withDebian13(folder: string, layers: readonly string[] = []): Ho
   return { home, env: { HG_HOME: home }, mounts: [[usr, '/usr']] }
 }
 
-const SUPERVISOR = join(import.meta.dirname, '../../dist/sandbox')
 const DEBIAN_13 = join(debianRoot('amd64'), 'usr')
 /** What the PC adds to /usr. */
 const LAYER = '.system/usr'
