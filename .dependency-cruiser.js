@@ -3,7 +3,7 @@ const LAYERS = [
   ...['base', 'inputs', 'action', 'observer', 'toolchain', 'sandbox', 'protocols', 'cache'],
   ...['scheduler/peers', 'scheduler/placing', 'shipping'],
   ...['execution/calls', 'execution/remote', 'contract', 'worker'],
-  ...['privacy', 'executors', 'planning', 'verification'].map((name) => `execution/${name}`),
+  ...['privacy', 'serving', 'planning', 'verification'].map((name) => `execution/${name}`),
   ...['agent', 'look-ahead/speculation', 'look-ahead/ahead', 'repeats', 'tools', 'status', 'node'],
 ]
 

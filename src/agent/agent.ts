@@ -4,23 +4,23 @@ import { untilAborted } from '../base/async/until-aborted.ts'
 import type { StatTrust } from '../base/files/stat-trust.ts'
 import { momentOf } from '../cache/cacheable.ts'
 import type { QuietTimes } from '../cache/store/quiet-times.ts'
-import type { Action, Executor, Finished } from '../contract/action.ts'
+import type { Action, Finished } from '../contract/action.ts'
 import type { Described, Planned, RunPart, Untouched } from '../contract/tool.ts'
 import { type Call, callOf, isTypedByUser, type LauncherCall } from '../execution/calls/call.ts'
 import type { JobLog } from '../execution/calls/job-log.ts'
 import { GAVE_UP, type LauncherConnection } from '../execution/calls/launcher-connection.ts'
 import { foldersIn, type NamedPaths } from '../execution/calls/named-paths.ts'
-import type { ExecutorComponents } from '../execution/executors/components.ts'
-import { runThroughLauncher } from '../execution/executors/local-executor.ts'
 import type { PlanningComponents } from '../execution/planning/components.ts'
+import { jobOf } from '../execution/planning/job.ts'
 import { sparedMs } from '../execution/planning/spared-time.ts'
+import { runThroughLauncher } from '../execution/serving/run-locally.ts'
+import { type ServeComponents, serve } from '../execution/serving/serve.ts'
 import { Dependencies } from '../inputs/dependencies.ts'
 import type { BuildObserver } from './build-observer.ts'
 import type { CallRecorder, ServedCall } from './call-recorder.ts'
 
-export type AgentComponents = ExecutorComponents &
+export type AgentComponents = ServeComponents &
   PlanningComponents & {
-    readonly executor: Executor
     readonly quiet: Pick<QuietTimes, 'enter'>
     readonly statTrust?: Pick<StatTrust, 'enter'> | undefined
     readonly jobs: JobLog
@@ -41,7 +41,7 @@ export interface WrapperFollower {
 }
 
 /**
- * Serves one launcher: a tool plans its call, the executor runs the action, and the job log records it. Resolves to the call
+ * Serves one launcher: a tool plans its call, `serve` does the job, and the job log records it. Resolves to the call
  * if it was one job. Never rejects.
  */
 export async function serveLauncher(
@@ -70,7 +70,7 @@ export async function serveLauncher(
     if (opening && (await untilAbandoned(call, opening))) return void launcher.sendBack?.()
     const plan = () => dependencies.during(() => tool.plan(call))
     const planned = call.hello.isTraced ? tracedCall(components, call) : await untilAbandoned(call, plan())
-    const end = await serve(
+    const end = await serveCall(
       components,
       { ...call, timeSlice: undefined },
       components.revise?.(call, planned) ?? planned,
@@ -97,7 +97,7 @@ function tracedCall({ describe }: AgentComponents, call: Call): Untouched {
   return { ...described, kind: 'untouched', reason, light: !described.isCompile || call.hello.args.includes('-') }
 }
 
-/** Ends a job when its launcher goes away, even if a tool or an executor does not notice that. */
+/** Ends a job when its launcher goes away, even if a tool or a step does not notice that. */
 function untilAbandoned<T>({ launcher: { abandoned } }: LauncherCall, work: Promise<T>): Promise<T> {
   return abandoned === undefined ? work : untilAborted(work, abandoned)
 }
@@ -119,7 +119,7 @@ export function recordEarlyCall(components: AgentComponents, call: LauncherCall,
 type CallEnd = Pick<ServedCall, 'finished' | 'isPrivate'>
 
 /** Resolves to the call's outcome, if it was one job. */
-async function serve(
+async function serveCall(
   components: AgentComponents,
   call: LauncherCall,
   planned: Planned | Untouched,
@@ -138,7 +138,7 @@ function loggedParts(components: AgentComponents, whole: Call | undefined): RunP
   return async (part, plan) => {
     const call = { ...part, hello: part.launcher.hello, began: momentOf(components.clock), times: {} }
     const planned = await (plan?.(call) ?? components.toolFor(call).plan(call))
-    const end = await serve(components, call, planned)
+    const end = await serveCall(components, call, planned)
     if (whole !== undefined && end !== undefined) components.recorder?.served({ call: whole, planned, ...end })
   }
 }
@@ -161,6 +161,8 @@ async function runAndRecord(
   const { jobs, privacy, namedPaths } = components
   const outputsEnded = privacy.trackOutputs(call, outputsOf(namedPaths(call.hello.compiler, call.hello.args), planned))
   const seesOtherFiles = planned.kind === 'untouched' && (planned.reason === 'other-files' || call.hello.isTraced)
+  // An action is private until `serve` finds otherwise. A launcher that sees other files may see a marker that the node does not.
+  const mayBePrivate = planned.kind === 'action' || seesOtherFiles || privacy.ofJob({ call }) !== undefined
   const running = {
     build: call.options.build,
     startedAt: call.began.wallTime,
@@ -168,16 +170,13 @@ async function runAndRecord(
     cwd: call.hello.cwd,
     link: planned.isLink,
     progress: call.times,
-    // An action is private until the privacy executor finds otherwise. A launcher that sees other files may see a
-    // marker that the node does not.
-    isPrivate: planned.kind === 'action' || seesOtherFiles || privacy.ofJob({ call }) !== undefined,
-  }
-  const onShareable = () => {
-    running.isPrivate = false
+    get isPrivate() {
+      return mayBePrivate && !call.times.isShareable
+    },
   }
   const ended = jobs.begin(running)
   try {
-    const finished = followed ?? (await untilAbandoned(call, run(components, call, planned, onShareable)))
+    const finished = followed ?? (await untilAbandoned(call, run(components, call, planned)))
     const isPrivate = outputsEnded(call.launcher.heldFiles) || running.isPrivate
     record(components, call, { ...planned, isPrivate }, finished)
     return { finished, isPrivate }
@@ -195,20 +194,13 @@ function outputsOf(named: NamedPaths, planned: Planned | Untouched): readonly st
   return [...new Set([...ofAction, ...(isNamed ? named.outputs.filter((name) => !named.inputs.includes(name)) : [])])]
 }
 
-async function run(
-  components: AgentComponents,
-  call: LauncherCall,
-  planned: Planned | Untouched,
-  onShareable?: () => void,
-): Promise<Finished> {
+async function run(components: AgentComponents, call: LauncherCall, planned: Planned | Untouched): Promise<Finished> {
   const { closed } = call.launcher
-  const key = planned.kind === 'action' ? planned.action.identity?.key : undefined
-  const wasMadeAhead = () => key !== undefined && components.buildObserver.hasMade?.(key) === true
   const outcome =
     planned.kind === 'untouched'
       ? ((await runAsOneJob(components, call, planned)) ??
         (await runThroughLauncher(components, call, planned, closed)))
-      : await components.executor.execute({ ...planned, call, onShareable, wasMadeAhead }, closed)
+      : await serve(components, jobOf(call, planned), closed)
   planned.onOutcome?.(outcome)
   assert(outcome.kind === 'finished', 'a job with a launcher ends that launcher')
   return outcome
@@ -237,7 +229,7 @@ function record(
   const { clock, costs, jobs, log, buildObserver } = components
   const { hello, launcher, options, began, times } = call
   const { subject, isCompile, isPrivate } = planned
-  const { at, atSince, resultCpuMs: _, guess, ...measured } = times
+  const { at, atSince, resultCpuMs: _, isShareable: _isShareable, guess, ...measured } = times
   const callMs = clock.now() - began.now
   const phases = guess === undefined ? { ...measured, totalMs: callMs } : { ...guess.phases, callMs }
   const startedAt = began.wallTime

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { SPAWNER_OPTION } from '../base/launcher/launcher-constants.ts'
 import { lowerPriority } from '../base/system/lower-priority.ts'
-import type { ProcessPriority, RunInNode } from '../execution/executors/run-in-node.ts'
+import type { ProcessPriority, RunInNode } from '../execution/serving/run-in-node.ts'
 import { encodeToLauncher, LauncherFrames } from '../protocols/launcher-codec.ts'
 import { LauncherChildren } from './launcher-children.ts'
 

@@ -62,6 +62,22 @@ export class ResultMemory {
     }
   }
 
+  /** One job's access. It holds at most one reservation, so that a second attempt does not wait for the first one's room. */
+  forJob(): Pick<ResultMemory, 'fits'> & {
+    reserve(bytes: number, signal: AbortSignal): Promise<void>
+    release(): void
+  } {
+    const held: (() => void)[] = []
+    const release = () => {
+      for (const each of held.splice(0)) each()
+    }
+    const reserve = async (bytes: number, signal: AbortSignal) => {
+      release()
+      held.push(await this.reserve(bytes, signal))
+    }
+    return { fits: (bytes) => this.fits(bytes), reserve, release }
+  }
+
   #hold(bytes: number): () => void {
     const lease = new AbortController()
     this.#heldBytes += bytes

@@ -8,13 +8,13 @@ import type { Lookup } from '../cache/lookup.ts'
 import type { Manifest, Manifests, RecentManifests } from '../cache/manifests.ts'
 import type { ActionFacts, MissReason } from '../cache/miss-reason.ts'
 import type { BuildStep } from '../cache/previous-actions.ts'
-import type { Sharing } from '../cache/sharing.ts'
 import type { Uncached } from '../cache/uncached.ts'
 import type { Call } from '../execution/calls/call.ts'
 import type { JobPlace, MadeBy } from '../execution/calls/job-log.ts'
 import type { ChildRequest, ChildResult, LauncherConnection } from '../execution/calls/launcher-connection.ts'
 import type { RemoteResult, ReserveMemory } from '../execution/remote/remote-result.ts'
 import type { RemoteRequest, Shipment } from '../execution/remote/shipment.ts'
+import type { WorkerRefusal } from '../protocols/compile.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { DispatchJob, Lease } from '../scheduler/placing/dispatcher.ts'
 import type { CompileSize } from '../scheduler/placing/job-costs.ts'
@@ -114,16 +114,18 @@ export interface CachePolicy {
   readonly outputMaxBytes?: number
   /** Whether a local run does more than the action (it links, too), so that only a peer's result is stored. */
   readonly remoteOnly?: boolean
-  /** Whether peers must learn neither the key nor the result. The privacy executor sets it for private jobs. */
+  /** Whether peers must learn neither the key nor the result, even if the job is not private. */
   readonly isPrivate?: boolean
-  /** The caches that its build may use. The privacy executor sets it. */
-  readonly sharing?: Sharing
 }
 
-/** What a tool makes of a call: an action, a policy, and the steps that only the tool knows how to do. */
-export interface Plan {
+/** What a tool makes of a call. */
+export interface Plan extends ToolSteps {
   readonly action: Action
   readonly policy: Policy
+}
+
+/** The steps that only the tool knows how to do. */
+export interface ToolSteps {
   readonly reader: DiagnosticsReader
   /** Required unless `policy.where` is `local`. */
   readonly remote?: RemotePlan | undefined
@@ -136,8 +138,8 @@ export interface Plan {
   readonly redirectedTo?: ((prefix: string, inputList?: string) => Redirected | undefined) | undefined
   /** Called when inputs of the job go to a peer. */
   readonly onSent?: ((peer: PeerId) => void) | undefined
-  /** Called when an attempt on a peer times out or is cancelled. That peer may still cache a result under this key. */
-  readonly onAbandoned?: ((key: ActionKey) => void) | undefined
+  /** Called after a cache miss. */
+  readonly onMiss?: () => void
   /** What the tool can add to the scheduler's reasons to run it locally. */
   readonly causes?: Readonly<Partial<Record<LocalReason, string>>>
   /** The hint to allow alternatives, if that would remove this reason to run it locally. */
@@ -163,8 +165,8 @@ export interface RemotePlan {
   accept(answer: RemoteResult, action: Action, peer: PeerId): Accepted | Promise<Accepted>
   /** Reports that the local compiler has succeeded where this one's answer was of no use. */
   blame?(alternative: Alternative): void
-  /** Narrows where the action may go. */
-  placement?(job: DispatchJob, tried: ReadonlySet<PeerId>): DispatchJob
+  /** What the queue must know of the action, besides its estimated cost. */
+  constraints?(costMs: number, tried: ReadonlySet<PeerId>): Partial<DispatchJob>
 }
 
 export type Accepted = Pick<Produced, 'result' | 'readFrom' | 'readUntil' | 'identity'> | LocalReason
@@ -224,39 +226,26 @@ export interface DiagnosticsReader {
   showOwn(stderr: Uint8Array): Promise<Uint8Array | undefined>
 }
 
-/** A plan on its way through the executors, with what the outer ones add for the inner ones. */
-export interface Job extends Plan {
+/** A call with its plan. */
+export interface Job<Steps extends ToolSteps = ToolSteps> {
   readonly call: Call
-  /** The slot to use for the first attempt. Whoever took it releases it at the latest. */
-  readonly lease?: Lease | undefined
-  /** An attempt at the same action that is under way on `lease`, and counts as the first. */
-  readonly started?: Attempt | undefined
-  /** A compile of the same action that is under way on this machine. Resolves to undefined if it is of no use. */
-  readonly startedLocally?: Promise<(Produced & { readonly place?: JobPlace }) | undefined> | undefined
-  /** Lets a job without a launcher run locally. Resolves to its turn in the queue, which it releases when it starts. */
-  readonly awaitTurn?: (() => Promise<Pick<Lease, 'release'> | undefined>) | undefined
-  /** Peers that have failed this job. */
-  readonly tried?: ReadonlySet<PeerId>
-  /** Called when the first attempt has begun. */
-  readonly onAttempt?: (attempt: Attempt) => void
-  /** Called before anything else happens if the job is not private, so that other machines may learn of it. */
-  readonly onShareable?: (() => void) | undefined
-  /** Whether its result was compiled when a file was saved. */
-  readonly wasMadeAhead?: (() => boolean) | undefined
-  /** Asked before a new result is read into memory. */
-  readonly resultMemory?: OutputMemory
-  /** Called after a cache miss. */
-  readonly onMiss?: () => void
-  /** Called with a new result before it is delivered. Resolves to the result to deliver. */
-  readonly onResult?: ((produced: Produced) => Promise<CompileResult>) | undefined
+  readonly action: Action
+  readonly policy: Policy
+  readonly steps: Steps
 }
 
-/** One request to one peer. */
-export interface Attempt {
-  readonly lease: Lease
+/** Work on a job that has begun: a request to a peer, or a guess that runs on this machine. */
+export interface Run {
+  readonly result: Promise<Result | Declined>
+  /** Set for a request to a peer. Releasing it cancels a guess. */
+  readonly lease?: Lease
+  /** When it began, on the monotonic clock. */
   readonly since: number
-  readonly outcome: Promise<Outcome>
+  /** Whether a guess has looked the job up for it. Another lookup would only wait for that guess. */
+  readonly isLookedUp?: boolean
 }
+
+export type PeerRun = Run & { readonly lease: Lease }
 
 /** What one run of an action produced. */
 export interface Produced {
@@ -272,23 +261,37 @@ export interface Produced {
   readonly inputList?: Uint8Array | undefined
   /** Replaces the action's identity, if only the run has shown all inputs. */
   readonly identity?: ActionIdentity | undefined
-  /** Whether the guess that made it sees to storing it. */
-  readonly isStored?: boolean | undefined
   /** A replica of the key that has stored it already. */
   readonly replica?: PeerId | undefined
   /** The alternative that made it, if any. */
   readonly alternative?: Alternative | undefined
 }
 
-export type Outcome = Answered | Declined | Finished
-
-/** A peer has answered with a usable result, which has not been delivered yet. */
-export interface Answered {
-  readonly kind: 'answered'
+/** A usable result from the cache, a peer or a guess. It has not been delivered yet. */
+export interface Result {
+  readonly kind: 'result'
   readonly place: JobPlace
   readonly produced: Produced
-  readonly answer: RemoteResult
+  readonly answer?: RemoteResult
+  /** Whether the guess that made it sees to storing it. */
+  readonly isStored?: boolean
 }
+
+/** The call's own command has run, and has written its outputs itself. */
+export interface LocalResult extends Pick<Finished, 'place' | 'exitCode' | 'uncached'> {
+  readonly kind: 'ran'
+  /** Undefined unless it was captured and may be stored. */
+  readonly produced?: Produced | undefined
+  /** What the launcher has yet to print, and its exit status. Undefined if it has ended, because it became the compiler. */
+  readonly ending?: (Pick<ChildResult, 'stdout' | 'stderr'> & { readonly status: number }) | undefined
+}
+
+/** Why a peer gave no result. `message` is that of our own error. */
+export type PeerFault =
+  | { readonly code: WorkerRefusal | 'timed-out' }
+  | { readonly code: 'lost'; readonly message: string }
+
+export type Outcome = Declined | Finished
 
 /** There is no usable result, and the launcher has written and printed nothing. */
 export interface Declined {
@@ -296,10 +299,9 @@ export interface Declined {
   /** What users are told. It decides nothing about where the job runs next. */
   readonly reason: LocalReason
   readonly cause?: string | undefined
-  /** Where the job may still succeed: on another peer, or in the local place that the queue has given it. */
-  readonly next?: 'peer' | 'local' | undefined
-  /** The peers that failed, each with its refusal or error. */
-  readonly failures?: ReadonlyMap<PeerId, string>
+  /** Set if the job may still succeed on another peer. */
+  readonly next?: 'peer' | undefined
+  readonly failures?: ReadonlyMap<PeerId, PeerFault>
   /** What a peer answered, if that was not good enough. */
   readonly answer?: RemoteResult
   /** The name of the peer that gave this answer. */
@@ -314,8 +316,6 @@ export interface Finished {
   readonly place: JobPlace
   /** Undefined when it is not known, because the launcher became the compiler. */
   readonly exitCode?: number | undefined
-  /** The result, if there was no launcher to deliver it to. */
-  readonly result?: CompileResult
   /** The key that was looked up, and whether the cache had it. */
   readonly lookup?: { readonly key: ActionKey; readonly found: boolean } | undefined
   readonly miss?: MissReason | undefined
@@ -323,14 +323,6 @@ export interface Finished {
   readonly uncached?: Uncached | undefined
   /** Resolves when the result is in the cache, or to the reason why it will not be. Never rejects. */
   readonly stored?: Promise<Uncached | undefined> | undefined
-}
-
-/**
- * Runs jobs. A fault of a peer is an outcome, never a rejection. When `signal` is aborted, the executor stops all that it started
- * and rejects with the signal's reason. It holds no slot or lease once it has settled.
- */
-export interface Executor {
-  execute(job: Job, signal: AbortSignal): Promise<Outcome>
 }
 
 /** A call's claim on its outputs, from before it writes them until it has ended. */
@@ -344,4 +336,6 @@ export interface Writing {
 export interface OutputMemory {
   fits(bytes: number): boolean
   readonly reserve: ReserveMemory
+  /** Safe to repeat. */
+  release(): void
 }

@@ -12,7 +12,7 @@ export type RunLocally = (runner: LocalRunner, steps: Steps) => Promise<LocalEnd
 export interface LocalRunner {
   /** Whether the result is collected. Otherwise the launcher becomes the command. */
   readonly captures: boolean
-  /** Runs the command, reports its result, and ends the launcher. Call it at most once. */
+  /** Runs the command, and collects its result if it `captures`. Call it at most once. */
   run(changes?: RunChanges): Promise<LocalEnd>
   /** The call's claim on its outputs. Undefined without a launcher. */
   readonly writing?: Writing

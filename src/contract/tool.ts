@@ -3,7 +3,7 @@ import type { ActionFacts } from '../cache/miss-reason.ts'
 import type { ReasonWithCause, Uncached } from '../cache/uncached.ts'
 import type { Call, LauncherCall } from '../execution/calls/call.ts'
 import type { ChildResult, LauncherConnection } from '../execution/calls/launcher-connection.ts'
-import type { Outcome, Plan } from './action.ts'
+import type { Job, Outcome, Plan } from './action.ts'
 import type { RunLocally } from './local-run.ts'
 
 /** Understands the calls of one kind of program. On a worker, its `WorkerRules` validate the actions. */
@@ -62,9 +62,10 @@ export interface Planned extends Plan, Described {
   readonly terminalAffectsOnlyMessages?: boolean
   /** What it shares with the compiles of other sources. Undefined unless its source adds only the files of its input tree. */
   readonly shared?: () => SharedByOptions | undefined
-  /** Called after a cache miss. */
-  readonly onMiss?: () => void
 }
+
+/** A job that a launcher waits for. */
+export type CallJob = Job<Planned> & { readonly call: LauncherCall }
 
 /** What a compiler makes of a call's options and environment on this machine, before it reads the source. */
 export interface SharedByOptions {

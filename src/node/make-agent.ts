@@ -17,19 +17,16 @@ import { PART_QUERY } from '../base/launcher/record-constants.ts'
 import { INPUT_WATCHES_REST_MS } from '../base/limits/idle-limits.ts'
 import { FolderEvents } from '../cache/inputs/folder-events.ts'
 import { PreviousActions } from '../cache/previous-actions.ts'
-import type { Executor } from '../contract/action.ts'
 import { environmentOf } from '../execution/calls/call.ts'
 import type { JobLog } from '../execution/calls/job-log.ts'
-import { createExecutor } from '../execution/executors/executors.ts'
-import { InnerCalls } from '../execution/executors/inner-calls.ts'
-import { LookupThrottle } from '../execution/executors/lookup-throttle.ts'
-import { memoryExecutor } from '../execution/executors/memory-executor.ts'
-import { PeerFailures } from '../execution/executors/peer-failures.ts'
-import { PeerRefusals } from '../execution/executors/peer-refusals.ts'
-import { PendingOutputs } from '../execution/executors/pending-outputs.ts'
-import type { RunInNode } from '../execution/executors/run-in-node.ts'
 import type { Privacy } from '../execution/privacy/privacy.ts'
 import { createRemoteCompile } from '../execution/remote/remote-compile.ts'
+import { InnerCalls } from '../execution/serving/inner-calls.ts'
+import { LookupThrottle } from '../execution/serving/lookup-throttle.ts'
+import { PeerFailures } from '../execution/serving/peer-failures.ts'
+import { PeerRefusals } from '../execution/serving/peer-refusals.ts'
+import { PendingOutputs } from '../execution/serving/pending-outputs.ts'
+import type { RunInNode } from '../execution/serving/run-in-node.ts'
 import type { SamplingTotals } from '../execution/verification/sampling-ledger.ts'
 import type { Speculator } from '../look-ahead/speculation/speculator.ts'
 import { observerBeside } from '../observer/observer-program.ts'
@@ -120,14 +117,11 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const { self } = parts.mesh
   const client = clientComponents(basics, parts)
   const tools = createClients(client)
-  const components = { ...client, toolFor: tools.toolFor, treeRefused: tools.treeRefused }
-  const verification = startVerification(basics, parts, components)
-  const executor = expectingStores(
-    parts.shared.compiles,
-    memoryExecutor(parts.shared.memory, createExecutor(components, verification)),
-  )
+  const planning = { ...client, toolFor: tools.toolFor, treeRefused: tools.treeRefused }
+  const verification = startVerification(basics, parts, planning)
+  const components = { ...planning, checks: verification }
   const ahead = startAhead(basics, {
-    client: { ...components, executor },
+    client: components,
     loadInterest: parts.loadInterest,
     quiet: parts.shared.quiet,
     own: parts.own,
@@ -135,10 +129,10 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   })
   const { loadInterest, freeCores } = parts
   const sources = startSourceRecords(basics, parts.jobs)
-  const speculator = startSpeculator(basics, { ...components, sources, executor, loadInterest, freeCores }, ahead)
+  const speculator = startSpeculator(basics, { ...components, sources, loadInterest, freeCores }, ahead)
   const served = {
     ...components,
-    executor: speculator ?? executor,
+    lookAhead: speculator,
     wrappers: tools.wrappers,
     buildObserver: ahead?.ahead ?? NO_BUILD_OBSERVER,
     describe: describeCall,
@@ -218,19 +212,7 @@ async function flush(
   return { flushed: true }
 }
 
-/** A job's result is stored after its launcher has ended. This lets a flush or a lookup wait for that. */
-function expectingStores(cache: SharedCache['compiles'], inner: Executor): Executor {
-  return {
-    async execute(job, signal) {
-      const outcome = await inner.execute(job, signal)
-      if (outcome.kind === 'finished' && outcome.stored !== undefined)
-        cache.expectStore(outcome.stored, outcome.lookup?.key)
-      return outcome
-    },
-  }
-}
-
-/** Creates the components shared by the tools and executors. */
+/** Creates the components shared by the tools and `serve`. */
 function clientComponents(basics: NodeBasics, parts: AgentParts) {
   const { clock, random, log, settings, stateDirectory } = basics
   const { mesh, sessions, peers, elsewhere, compilers, files, shared, jobs, localSlots, lightSlots, freeCores } = parts
@@ -301,6 +283,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     innerCalls: new InnerCalls({ random, privacy: parts.privacy }),
     pendingOutputs: new PendingOutputs({ files, reports: basics.reports }),
     cache: shared.compiles,
+    resultMemory: shared.memory,
     recentManifests: shared.recentManifests,
     cacheRules: shared.compiles,
     previousActions: new PreviousActions(),

@@ -9,24 +9,21 @@ import { namesIn } from '../base/files/names-in.ts'
 import { WATCH_PAUSE_MS } from '../base/limits/ahead-limits.ts'
 import { FROM_LATER_VERSION, openTables } from '../base/state/tables-file.ts'
 import { findParent } from '../base/system/parent-processes.ts'
-import type { Executor } from '../contract/action.ts'
 import type { JobLog } from '../execution/calls/job-log.ts'
-import { cachingExecutor } from '../execution/executors/caching-executor.ts'
-import { compileGuess } from '../execution/executors/compile-in-place.ts'
-import type { ExecutorComponents } from '../execution/executors/components.ts'
-import { guessPrivacyExecutor, privacyExecutor } from '../execution/executors/privacy-executor.ts'
 import type { PlanningComponents } from '../execution/planning/components.ts'
 import { systemMarkerFiles } from '../execution/privacy/marker.ts'
 import { recordsIn } from '../execution/privacy/record-file.ts'
 import { SourceRecords } from '../execution/privacy/source-records.ts'
 import { createRemoteCompile, type RemoteCompile } from '../execution/remote/remote-compile.ts'
+import { compileGuess } from '../execution/serving/compile-in-place.ts'
+import type { ServingComponents } from '../execution/serving/components.ts'
 import { Ahead, type AheadComponents } from '../look-ahead/ahead/ahead.ts'
 import { BuildMemory } from '../look-ahead/ahead/build-memory.ts'
 import { BuildsUnderWay } from '../look-ahead/ahead/builds-under-way.ts'
 import { createCompileAhead, peersFor } from '../look-ahead/ahead/compile-ahead.ts'
 import type { OwnSlots } from '../look-ahead/ahead/idle-job.ts'
-import { type InPlaceComponents, inPlaceExecutor } from '../look-ahead/ahead/in-place-executor.ts'
 import { AheadNews } from '../look-ahead/ahead/news.ts'
+import type { OwnCore } from '../look-ahead/ahead/on-own-core.ts'
 import { PAST_COMPILE_TABLES } from '../look-ahead/ahead/past-compile-tables.ts'
 import { ProjectFolders } from '../look-ahead/ahead/project-folders.ts'
 import { beforeSave } from '../look-ahead/ahead/unchanged-saves.ts'
@@ -46,9 +43,8 @@ const DIRECTORY_CHECK_MS = 3_600_000
 
 export interface AheadParts {
   readonly client: PlanningComponents &
-    ExecutorComponents &
+    ServingComponents &
     Pick<AheadComponents, 'dispatcher'> & {
-      readonly executor: Executor
       readonly memory: Pick<JobMemory, 'estimate'>
     }
   readonly loadInterest: Pick<LoadInterest, 'during'>
@@ -58,7 +54,7 @@ export interface AheadParts {
   /** This node's own worker, for compiles that may run locally. */
   readonly own: OwnSlots & {
     readonly worker: Pick<Worker, 'serve' | 'running'>
-    readonly slots: InPlaceComponents['slots']
+    readonly slots: OwnCore['slots']
     readonly takesTrees: boolean
   }
 }
@@ -97,8 +93,7 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
     database: openTables(pastCompilesFile, PAST_COMPILE_TABLES, log, unavailable),
     built: () => watchFolders(),
   })
-  const executor = privacyExecutor(client, cachingExecutor(client, inPlaceExecutor({ ...client, slots: own.slots })))
-  const inPlace = own.takesTrees ? undefined : { self: own.self, executor }
+  const inPlace = own.takesTrees ? undefined : own
   const compileAhead = createCompileAhead({ ...client, inPlace, realPath: systemMarkerFiles.realPath })
   const compile: typeof compileAhead = (...compile) => loadInterest.during(() => compileAhead(...compile))
   const builds = new BuildsUnderWay({ clock, quiet })
@@ -165,9 +160,7 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
 /** Starts looking ahead of running builds, which works on every system. Undefined if the feature is off. */
 export function startSpeculator(
   { settings, stops }: NodeBasics,
-  components: Omit<SpeculatorComponents, 'buildFiles' | 'earlierBuilds' | 'compileInPlace'> & {
-    readonly sources: SourceRecords
-  },
+  components: Omit<SpeculatorComponents, 'buildFiles' | 'earlierBuilds' | 'compileInPlace'>,
   ahead: AheadPart | undefined,
 ): Speculator | undefined {
   if (settings.ahead === 'off') return undefined
@@ -180,14 +173,12 @@ export function startSpeculator(
   }
   const { stat, read } = treeFiles
   const buildFiles = { stat, read, names: namesIn, realPath: systemMarkerFiles.realPath }
-  const executor = guessPrivacyExecutor(components, components.executor)
   const speculator = new Speculator({
     ...components,
-    executor,
     buildFiles,
     earlierBuilds,
     findParent,
-    compileInPlace: (job, signal) => compileGuess(components, job, signal),
+    compileInPlace: (...guess) => compileGuess(components, ...guess),
   })
   stops.add(() => speculator.stop())
   return speculator
@@ -238,7 +229,7 @@ export function withOwnWorker(
   })
   return (peer, request, ...rest) => {
     if (peer !== self) return compileOn(peer, request, ...rest)
-    const { cache: _, ...uncached } = request // The caching executor already stores the result locally.
+    const { cache: _, ...uncached } = request // The compile's owner stores the result.
     return compileLocally(peer, uncached, ...rest)
   }
 }

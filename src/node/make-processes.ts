@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { Spawners } from '../agent/spawners.ts'
-import { createRunInNode, queriesThrough, type RunInNode } from '../execution/executors/run-in-node.ts'
+import { createRunInNode, queriesThrough, type RunInNode } from '../execution/serving/run-in-node.ts'
 import { type ToolchainProcesses, toolchainProcessesUntil } from '../toolchain/toolchain-process.ts'
 import type { NodeBasics } from './node-basics.ts'
 

@@ -1,8 +1,8 @@
 import { arch, platform } from 'node:os'
 import { fields, text } from '../base/data/shape.ts'
 import { stateFile } from '../base/state/state-files.ts'
-import { compileInPlace } from '../execution/executors/compile-in-place.ts'
-import type { RunInNode } from '../execution/executors/run-in-node.ts'
+import { compileInPlace } from '../execution/serving/compile-in-place.ts'
+import type { RunInNode } from '../execution/serving/run-in-node.ts'
 import {
   createVerification,
   type Verification,

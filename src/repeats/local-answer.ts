@@ -6,19 +6,19 @@ import type { CallRecords } from '../cache/call-records.ts'
 import { type ActionKey, asBlobDigest, type BlobDigest, blobDigest } from '../cache/digest.ts'
 import { EVERY_RESULT, ruleName } from '../cache/result-rules.ts'
 import { NOT_SHARED, WITH_REPLICAS } from '../cache/sharing.ts'
-import type { Executor, Job } from '../contract/action.ts'
 import type { Planned, Untouched } from '../contract/tool.ts'
 import { type Call, callOf } from '../execution/calls/call.ts'
-import type { JobPlace } from '../execution/calls/job-log.ts'
+import type { JobPlace, JobTimes } from '../execution/calls/job-log.ts'
 import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
-import { cachingExecutor } from '../execution/executors/caching-executor.ts'
-import type { ExecutorComponents } from '../execution/executors/components.ts'
 import type { PlanningComponents } from '../execution/planning/components.ts'
+import type { ServingComponents } from '../execution/serving/components.ts'
+import { deliver } from '../execution/serving/deliver.ts'
+import { lookUp } from '../execution/serving/look-up.ts'
 import { Dependencies } from '../inputs/dependencies.ts'
 import type { NodeState } from '../inputs/node-state.ts'
 import { type RecordedCommand, RecordingLauncher } from './recording-launcher.ts'
 
-export type LocalAnswerComponents = ExecutorComponents &
+export type LocalAnswerComponents = ServingComponents &
   PlanningComponents & {
     readonly records: Pick<CallRecords, 'resultFiles'>
     readonly nodeState: Pick<NodeState, 'note'>
@@ -80,27 +80,28 @@ export async function localAnswer(
     return hit
   }
   const lookup = planned.policy.cache.lookup === 'local' ? 'local' : 'mesh'
-  const job: Job = {
-    call: { ...call, launcher, times: {} },
+  const to = { lookup, alternatives: action.alternatives, sharing: WITH_REPLICAS, isPrivate: true } as const
+  const job = {
+    call: { ...call, launcher, times: {} as JobTimes },
     action,
-    policy: {
-      ...policy,
-      priority: 'idle',
-      cache: { lookup, store: 'never', isPrivate: true, sharing: WITH_REPLICAS },
+    policy: { ...policy, priority: 'idle', cache: { lookup, store: 'never' } },
+    steps: {
+      reader: {
+        ...reader,
+        isCommon: (stderr: Uint8Array) => noted(() => reader.isCommon(stderr)),
+        show: (stderr: Uint8Array) => noted(() => reader.show(stderr)),
+      },
+      deliver: (...delivery: Parameters<Planned['deliver']>) => noted(() => planned.deliver(...delivery)),
     },
-    reader: {
-      ...reader,
-      isCommon: (stderr) => noted(() => reader.isCommon(stderr)),
-      show: (stderr) => noted(() => reader.show(stderr)),
-    },
-    deliver: (...delivery) => noted(() => planned.deliver(...delivery)),
+  } as const
+  const serveHit = async () => {
+    const { hit } = await lookUp({ ...components, cache: { ...STORES_NOTHING, look } }, job, { to }, launcher.closed)
+    return hit ? deliver({ privacy: components.privacy }, job, {}, hit) : 'miss'
   }
   nodeState.note(EVERY_RESULT, dependencies)
-  const outcome = await cachingExecutor({ ...components, cache: { ...STORES_NOTHING, look } }, DECLINES)
-    .execute(job, launcher.closed)
-    .catch(() => undefined)
+  const outcome = await serveHit().catch(() => undefined)
   if (outcome === undefined || launcher.hasRefused) return 'unrecordable'
-  if (outcome.kind !== 'finished') return 'miss'
+  if (outcome === 'miss' || outcome.kind !== 'finished') return 'miss'
   const commands = launcher.commands.map((command) => ({ ...command, digest: digestOf(command) }))
   const effects = commands.map((each) => [each.type === 'write' ? [each.path, each.mode] : each.stream, each.digest])
   const { resultCpuMs } = job.call.times
@@ -120,7 +121,6 @@ const STORES_NOTHING = {
   storeLater: refuse,
   storeLocally: refuse,
 }
-const DECLINES: Executor = { execute: async () => ({ kind: 'declined', reason: 'no-peers' }) }
 
 function digestOf(command: RecordedCommand): BlobDigest {
   if (command.type === 'print') return blobDigest(command.bytes)

@@ -1,5 +1,5 @@
 import { count, fields, list, text } from '../base/data/shape.ts'
-import { PEER_FAILURES_MAX, type PeerFailure } from '../execution/executors/peer-failures.ts'
+import { PEER_FAILURES_MAX, type PeerFailure } from '../execution/serving/peer-failures.ts'
 
 /** The agent's answer to `peer-failures`. */
 export const isPeerFailureList = list(

@@ -5,8 +5,8 @@ import type { Random } from '../base/random.ts'
 import type { Cache } from '../cache/cache.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import type { BlobStore } from '../cache/store/blob-store.ts'
-import type { ExecutorComponents } from '../execution/executors/components.ts'
 import type { ToolComponents } from '../execution/planning/components.ts'
+import type { ServingComponents } from '../execution/serving/components.ts'
 import type { NodeState } from '../inputs/node-state.ts'
 import type { PathTable } from '../inputs/path-table.ts'
 import type { Announcement } from '../protocols/announcement.ts'
@@ -34,7 +34,7 @@ interface Host {
   readonly flushes: { add(step: () => unknown): void }
 }
 
-export interface ClientHost extends Host, ToolComponents, Pick<ExecutorComponents, 'costs' | 'memory' | 'compileOn'> {
+export interface ClientHost extends Host, ToolComponents, Pick<ServingComponents, 'costs' | 'memory' | 'compileOn'> {
   readonly self: PeerId
   readonly version: string
   /** `hg config` changes some of them while the node runs. Add one that affects answers to `noteSettings` too. */

@@ -10,10 +10,9 @@ import { silentLog } from '../../src/base/log.ts'
 import { momentOf } from '../../src/cache/cacheable.ts'
 import type { Job } from '../../src/contract/action.ts'
 import { callOf } from '../../src/execution/calls/call.ts'
-import { compileInPlace } from '../../src/execution/executors/compile-in-place.ts'
-import { GUESSED_LOCALLY } from '../../src/execution/executors/fallback-executor.ts'
-import { createRunInNode } from '../../src/execution/executors/run-in-node.ts'
 import { systemMarkerFiles } from '../../src/execution/privacy/marker.ts'
+import { compileInPlace } from '../../src/execution/serving/compile-in-place.ts'
+import { createRunInNode } from '../../src/execution/serving/run-in-node.ts'
 import { type CheckComponents, checkSample } from '../../src/execution/verification/check-sample.ts'
 import { outputsDigest } from '../../src/execution/verification/outputs-digest.ts'
 import { SamplingLedger } from '../../src/execution/verification/sampling-ledger.ts'
@@ -21,7 +20,7 @@ import { PathTable } from '../../src/inputs/path-table.ts'
 import { disk } from '../../src/inputs/reads.ts'
 import { planGuess } from '../../src/look-ahead/speculation/early-compile.ts'
 import { Guess, type GuessComponents } from '../../src/look-ahead/speculation/guess.ts'
-import { canGuessLocally } from '../../src/look-ahead/speculation/local-guess.ts'
+import { canGuessLocally, placeOfLocalGuess } from '../../src/look-ahead/speculation/local-guess.ts'
 import type { PeerId } from '../../src/protocols/mesh.ts'
 import { toolchainProcesses as processes } from '../../src/toolchain/toolchain-process.ts'
 import { ToolchainRegistry } from '../../src/toolchain/toolchain-registry.ts'
@@ -111,9 +110,9 @@ async function play({ source = SOURCE, options = [], beforeCompiler, afterCompil
   const components: GuessComponents & CcComponents = {
     ...withRealCompiler(),
     totals: { started: 0, grouped: 0, used: 0, usedMs: 0, unusedMs: 0 },
-    async compileInPlace(job, signal) {
+    async compileInPlace(job, signal, init) {
       edit(beforeCompiler)
-      const compiled = await compileInPlace(components, job, signal)
+      const compiled = await compileInPlace(components, job, signal, init)
       exitCode = compiled?.exitCode
       edit(afterCompiler)
       return compiled
@@ -124,11 +123,11 @@ async function play({ source = SOURCE, options = [], beforeCompiler, afterCompil
   const planCall = async () => (await planGuess(components, hello, undefined)) ?? assert.fail('it has no action')
   assert.ok(canGuessLocally(await planCall()))
   const guess = new Guess(components, hello)
-  await guess.runLocally((await guess.planned) ?? assert.fail('it has no action'), GUESSED_LOCALLY)
+  await guess.runLocally((await guess.planned) ?? assert.fail('it has no action'), placeOfLocalGuess('critical'))
   assert.deepEqual(readdirSync(cwd).sort(), ['generated', 'include', 'main.cpp'], 'it writes nothing to the project')
   edit(beforeCall)
-  const taken = (await guess.isFor(await planCall())) ? await guess.localRun : undefined
-  return { cwd, exitCode, taken: taken?.result }
+  const taken = (await guess.isFor(await planCall())) ? await (await guess.join())?.result : undefined
+  return { cwd, exitCode, taken: taken?.kind === 'result' ? taken.produced.result : undefined }
 }
 
 suite('a guess that clang compiles on this machine', { skip: programsMissing('clang++') }, () => {

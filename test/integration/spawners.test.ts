@@ -7,7 +7,7 @@ import { after, test } from 'node:test'
 import { Spawners } from '../../src/agent/spawners.ts'
 import { systemClock } from '../../src/base/clock.ts'
 import { PEER_COMPILE_NICE } from '../../src/base/limits/limits.ts'
-import { queriesThrough } from '../../src/execution/executors/run-in-node.ts'
+import { queriesThrough } from '../../src/execution/serving/run-in-node.ts'
 import { eventually } from '../lab/eventually.ts'
 
 const launcherPath = join(import.meta.dirname, '../../dist/launcher')

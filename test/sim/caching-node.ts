@@ -1,4 +1,4 @@
-import { bytesOf } from '../../src/base/data/content.ts'
+import { Slots } from '../../src/base/async/slots.ts'
 import { DEFERRED_STORES_MAX_BYTES } from '../../src/base/limits/limits.ts'
 import { silentLog } from '../../src/base/log.ts'
 import { CompileCache } from '../../src/cache/compile-cache.ts'
@@ -8,14 +8,14 @@ import { Claims } from '../../src/cache/mesh/claims.ts'
 import { MeshCache } from '../../src/cache/mesh/mesh-cache.ts'
 import { serveCache } from '../../src/cache/mesh/replica.ts'
 import { allowedResults, RESULT_RULES_FILE, ResultRules } from '../../src/cache/result-rules.ts'
-import { WITH_REPLICAS } from '../../src/cache/sharing.ts'
 import { QuietTimes } from '../../src/cache/store/quiet-times.ts'
 import { WaitBudget } from '../../src/cache/wait-budget.ts'
 import { SessionPool } from '../../src/protocols/session-pool.ts'
 import { cacheMembers } from '../../src/scheduler/peers/cache-members.ts'
 import { createProvenance, type Provenance } from '../../src/scheduler/peers/provenance.ts'
 import { fakeSignatures, MemoryStore } from '../unit/cache/memory-store.ts'
-import type { SimNode } from './node.ts'
+import { SimClient } from './client.ts'
+import { type SimNode, TOOLCHAIN } from './node.ts'
 
 /** What a build of one key came to. */
 export interface Built {
@@ -31,7 +31,8 @@ export function objectOf(key: ActionKey): string {
   return `object of ${key.slice(0, 8)}`
 }
 
-const NEVER = new AbortController().signal
+/** No compile waits for a core. */
+const SLOTS = 10_000
 
 /** A simulated machine with our real cache over an in-memory store; its compiles take time and give `objectOf`. */
 export class CachingNode {
@@ -44,6 +45,7 @@ export class CachingNode {
   readonly provenance: Provenance
   readonly rules: ResultRules
   readonly cache: CompileCache
+  readonly #client: SimClient
   readonly #mesh: MeshCache
   readonly #sessions: SessionPool
 
@@ -74,33 +76,30 @@ export class CachingNode {
       producer: { id, name: id },
       provenance: this.provenance,
     })
+    this.#client = new SimClient({ clock, cache: this.cache }, { cacheRules: this.cache, localSlots: new Slots(SLOTS) })
   }
 
   get id(): string {
     return this.node.id
   }
 
-  /** One compile as an agent has it done: looked for, else run and kept. */
+  /** Serves one compile with the code of a real client. After a miss, it runs here. */
   async build(key: ActionKey, compileMs = 300): Promise<Built> {
     const { clock } = this.node
     const began = clock.now()
-    const sought = await this.cache.lookUpAndClaim(key, ['main.o'], NEVER, { sharing: WITH_REPLICAS })
-    if (sought.kind === 'hit') {
-      const object = String(Buffer.from(bytesOf(sought.result.outputs.get('main.o')) ?? ''))
-      return { key, object, from: sought.from ?? this.id, tookMs: clock.now() - began }
-    }
-    await clock.sleep(compileMs)
-    this.compiled.push(key)
-    const outputs = new Map([['main.o', Buffer.from(objectOf(key))]])
-    const kept = this.cache.store(
+    const { object, place } = await this.#client.serve({
+      name: key,
+      toolchain: TOOLCHAIN,
       key,
-      { outputs, stdout: new Uint8Array(), stderr: new Uint8Array() },
-      compileMs,
-      undefined,
-      WITH_REPLICAS,
-    )
-    void kept.then(() => sought.end())
-    return { key, object: objectOf(key), from: undefined, tookMs: clock.now() - began }
+      policy: { where: 'local', localReason: 'peers-busy', cache: { lookup: 'exclusive', store: 'now' } },
+      compileHere: async () => {
+        await clock.sleep(compileMs)
+        this.compiled.push(key)
+        return objectOf(key)
+      },
+    })
+    const from = place.at === 'cache' ? (place.name === 'local' ? this.id : place.name) : undefined
+    return { key, object, from, tookMs: clock.now() - began }
   }
 
   /** Its local store, as others see it. */

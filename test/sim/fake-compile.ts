@@ -3,6 +3,7 @@ import type { Clock } from '../../src/base/clock.ts'
 import { QUEUED_MAX } from '../../src/base/limits/limits.ts'
 import type { Mesh, MeshSession, PeerId } from '../../src/protocols/mesh.ts'
 import type { RecentClients } from '../../src/scheduler/peers/recent-clients.ts'
+import { refusal } from '../unit/agent/agent-rig.ts'
 import type { SimRandom } from './random.ts'
 
 /** A compile that only takes time. */
@@ -42,13 +43,14 @@ export interface Compilers {
 /** A stopped one that is let go on is done so soon. */
 const WAKE_MS = 100
 
-/** Runs a job here, in one of `slots`. */
-export async function compileHere(
-  { clock, slots, compilers }: { readonly clock: Clock; readonly slots: Slots; readonly compilers: Compilers },
-  job: FakeJob,
-  signal: AbortSignal,
-): Promise<string> {
-  const slot = await slots.acquire(signal)
+interface Machine {
+  readonly clock: Clock
+  readonly slots: Slots
+  readonly compilers: Compilers
+}
+
+/** Runs a job here. The caller holds a slot. */
+export async function runCompiler({ clock, compilers }: Machine, job: FakeJob, signal: AbortSignal): Promise<string> {
   const { memoryBytes = 0 } = job
   compilers.begun += 1
   compilers.memoryBytes += memoryBytes
@@ -59,7 +61,6 @@ export async function compileHere(
     return objectOf(job)
   } finally {
     compilers.memoryBytes -= memoryBytes
-    slot.release()
   }
 }
 
@@ -74,21 +75,15 @@ export async function compileOn(
   try {
     await session.write(encode(job), signal)
     const reply = await session.read(FRAME_MAX_BYTES, signal)
-    if (reply === undefined) throw new BusyError('the worker is busy')
+    if (reply === undefined) throw refusal('busy')
     return decode(reply) as { object: string; queuedMs: number }
   } finally {
     session.abort(new Error('the job is over'))
   }
 }
 
-/** A worker refused. */
-export class BusyError extends Error {}
-
 /** The worker's half. */
-export function fakeCompileHandler(
-  machine: Parameters<typeof compileHere>[0],
-  clients: RecentClients,
-): (session: MeshSession) => Promise<void> {
+export function fakeCompileHandler(machine: Machine, clients: RecentClients): (session: MeshSession) => Promise<void> {
   const { clock, slots, compilers } = machine
   return async (session) => {
     const request = await session.read(FRAME_MAX_BYTES)
@@ -97,7 +92,8 @@ export function fakeCompileHandler(
     try {
       const job = decode(request) as FakeJob
       const arrivedAt = clock.now()
-      const object = await compileHere(machine, job, session.closed)
+      const slot = await slots.acquire(session.closed)
+      const object = await runCompiler(machine, job, session.closed).finally(() => slot.release())
       const queuedMs = Math.max(0, clock.now() - arrivedAt - job.durationMs / compilers.speed)
       await session.write(encode({ object, queuedMs }))
     } finally {

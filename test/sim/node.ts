@@ -1,9 +1,9 @@
+import assert from 'node:assert/strict'
 import { Slots } from '../../src/base/async/slots.ts'
 import type { Clock } from '../../src/base/clock.ts'
+import { lazy } from '../../src/base/collections/memoize.ts'
 import { sha256 } from '../../src/base/data/digest.ts'
-import { ATTEMPTS_MAX, OVERDUE_MARGIN_MS } from '../../src/base/limits/limits.ts'
 import { silentLog } from '../../src/base/log.ts'
-import { overdueMs, type Runner, raceOverdue } from '../../src/execution/executors/race.ts'
 import type { NodeDescription } from '../../src/protocols/announcement.ts'
 import type { PeerId } from '../../src/protocols/mesh.ts'
 import { Announcer } from '../../src/scheduler/peers/announcer.ts'
@@ -11,19 +11,20 @@ import { Coordinator } from '../../src/scheduler/peers/election.ts'
 import { LoadInterest } from '../../src/scheduler/peers/load-interest.ts'
 import { PeerTable } from '../../src/scheduler/peers/peer-table.ts'
 import { RecentClients } from '../../src/scheduler/peers/recent-clients.ts'
-import { Dispatcher, type Lease } from '../../src/scheduler/placing/dispatcher.ts'
-import { JobCosts } from '../../src/scheduler/placing/job-costs.ts'
+import { Dispatcher } from '../../src/scheduler/placing/dispatcher.ts'
+import { type CompileSize, JobCosts, JobMemory } from '../../src/scheduler/placing/job-costs.ts'
 import { RelativeSpeeds, speedRatio } from '../../src/scheduler/placing/relative-speeds.ts'
 import type { ToolchainId } from '../../src/toolchain/toolchain.ts'
+import { type AgentWorld, compiled } from '../unit/agent/agent-rig.ts'
+import { SimClient } from './client.ts'
 import { HostClock, type SimClock } from './clock.ts'
 import {
-  BusyError,
   type Compilers,
-  compileHere,
   compileOn,
   FAKE_COMPILE_PROTOCOL,
   type FakeJob,
   fakeCompileHandler,
+  runCompiler,
 } from './fake-compile.ts'
 import { type Neighbours, SimMesh } from './mesh.ts'
 import type { SimNetwork } from './network.ts'
@@ -64,7 +65,7 @@ export const TOOLCHAIN = sha256('a compiler') as ToolchainId
 /** A peer that holds a fake job so long is given up. */
 const JOB_MAX_MS = 30_000
 
-/** A machine of the simulated mesh: our real scheduler over simulated time, chance and network. */
+/** A machine of the simulated mesh: our real scheduler and `serve` over simulated time, chance and network. */
 export class SimNode {
   readonly id: PeerId
   readonly slots: Slots
@@ -82,7 +83,8 @@ export class SimNode {
   readonly #announcer: Announcer
   readonly #loadInterest: LoadInterest
   readonly #dispatcher: Dispatcher
-  #waiting = 0
+  readonly #client: () => SimClient
+  readonly #jobs = new Map<string, FakeJob>()
 
   constructor({ clock, network, neighbours, random }: SimNodeComponents, init: SimNodeInit) {
     const { name, slots = 4, coordinatorRole = false, skewMs = 0, windowBytes, finds, multicast = true } = init
@@ -112,12 +114,15 @@ export class SimNode {
     })
     const own = coreSpeedOf(init)
     const speedOf = (peer: PeerId) => speedRatio(this.peers.get(peer)?.announcement, { coreSpeed: own })
+    const relativeSpeeds = new RelativeSpeeds({ clock: this.#clock, speedOf })
+    this.#client = lazy(() => this.#makeClient(relativeSpeeds))
     this.#dispatcher = new Dispatcher({
       clock: this.#clock,
       random: random.fork(`${name} ${clock.now()}`),
       peers: this.peers,
       freeCores: () => this.slots.free,
-      relativeSpeeds: new RelativeSpeeds({ clock: this.#clock, speedOf }),
+      localSlots: this.slots,
+      relativeSpeeds,
       costs: new JobCosts(),
       latencyMs: (peer) => this.mesh.latencyMs(peer),
     })
@@ -175,57 +180,40 @@ export class SimNode {
 
   /** Jobs that wait here for a place. */
   get waiting(): number {
-    return this.#waiting
+    return this.#dispatcher.waiting.size
   }
 
-  /** One job from beginning to end, as a client does it: on up to ATTEMPTS_MAX peers, and elsewhere once it is overdue; then here. */
-  build(job: FakeJob): Promise<{ readonly object: string; readonly at: PeerId }> {
-    return this.#loadInterest.during(() => this.#build(job))
+  /** Serves one job from beginning to end, with the code of a real client. */
+  async build(job: FakeJob): Promise<{ readonly object: string; readonly at: PeerId }> {
+    this.#jobs.set(job.name, job)
+    const { object, place } = await this.#loadInterest.during(() =>
+      this.#client().serve({
+        name: job.name,
+        toolchain: TOOLCHAIN,
+        policy: { where: 'any', retries: true, hedges: true },
+        compileHere: (signal) => runCompiler(this, job, signal),
+      }),
+    )
+    return { object, at: place.at === 'peer' ? place.peer : this.id }
   }
 
-  async #build(job: FakeJob): Promise<{ readonly object: string; readonly at: PeerId }> {
-    const forever = new AbortController().signal
-    const tried = new Set<PeerId>()
-    const placed = {
-      toolchain: TOOLCHAIN,
-      costMs: job.durationMs / this.compilers.speed,
-      memoryBytes: job.memoryBytes ?? 0,
+  /** It knows what each job costs, and takes the local slots from those that also serve peers. */
+  #makeClient(relativeSpeeds: RelativeSpeeds): SimClient {
+    const jobOf = (name: string) => this.#jobs.get(name) ?? assert.fail(name)
+    const costs = Object.assign(new JobCosts(), {
+      estimate: ({ source }: CompileSize) => jobOf(source).durationMs / this.compilers.speed,
+    })
+    const memory = Object.assign(new JobMemory(), {
+      estimate: ({ source }: CompileSize) => jobOf(source).memoryBytes ?? 0,
+    })
+    const compileOn: AgentWorld['compileOn'] = async (peer, { args: [, name = ''] }, _inputs, signal) => {
+      const job = jobOf(name)
+      const { object, queuedMs } = await this.#remote(peer, job, signal)
+      const usage = { wallMs: job.durationMs, userMs: job.durationMs, systemMs: 0, maxRssBytes: 0 }
+      return compiled({ outputs: new Map([['main.o', Buffer.from(object)]]), usage, queuedMs })
     }
-    const atHome = async (signal: AbortSignal) => ({ object: await compileHere(this, job, signal), at: this.id })
-    while (tried.size < ATTEMPTS_MAX) {
-      this.#waiting++
-      const lease = await this.#dispatcher.acquire(placed, tried, forever).finally(() => this.#waiting--)
-      if (lease.to !== 'peer') break
-      const holders = new Set<PeerId>()
-      const hedge = () => {
-        const idle = this.#dispatcher.tryAcquire({ ...placed, kind: 'hedge' }, new Set([...tried, ...holders]))
-        return idle?.to === 'peer' ? this.#at(idle, job, tried, holders) : idle && atHome
-      }
-      const init = { patienceMs: overdueMs({ overdueMarginMs: OVERDUE_MARGIN_MS }, lease.expectedMs), hedge }
-      const end = await raceOverdue(this, this.#at(lease, job, tried, holders), init, forever)
-      if (end !== undefined) return end
-    }
-    return atHome(forever)
-  }
-
-  #at(lease: Lease, job: FakeJob, tried: Set<PeerId>, holders: Set<PeerId>): Runner<{ object: string; at: PeerId }> {
-    const { peer } = lease
-    holders.add(peer)
-    return async (signal) => {
-      try {
-        const { object } = await this.#remote(peer, job, signal)
-        this.peers.succeeded(peer)
-        return { object, at: peer }
-      } catch (error) {
-        signal.throwIfAborted()
-        if (error instanceof BusyError) this.peers.busy(peer)
-        else this.peers.failed(peer)
-        tried.add(peer)
-        return undefined
-      } finally {
-        lease.release()
-      }
-    }
+    const parts = { dispatcher: this.#dispatcher, localSlots: this.slots, reputation: this.peers }
+    return new SimClient({ clock: this.#clock, compileOn }, { ...parts, costs, memory, relativeSpeeds })
   }
 
   /** Given up after JOB_MAX_MS, or as soon as the peer is gone. */

@@ -9,7 +9,7 @@ import extractOptions from 'dependency-cruiser/config-utl/extract-depcruise-opti
 /** A file below `src`, the file or package that it imports, and the rule that forbids this, if any. */
 const IMPORTS: readonly (readonly [string, string, string?])[] = [
   ['base/a.ts', 'cache/z.ts', 'layers'],
-  ['execution/executors/a.ts', 'execution/planning/z.ts', 'layers'],
+  ['execution/serving/a.ts', 'execution/planning/z.ts', 'layers'],
   ['worker/a.ts', 'agent/z.ts', 'layers'],
   ['node/a.ts', 'page/z.ts', 'layers'],
   ['page/a.tsx', 'node/z.ts', 'layers'],

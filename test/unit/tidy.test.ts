@@ -61,11 +61,11 @@ describe('the source is tidy', () => {
     assert.deepEqual(named, [])
   })
 
-  test('executors know nothing of --compatible or link-time optimization', () => {
-    const executors = FILES.filter(({ path }) => path.startsWith('src/execution/executors/'))
-    assert.notDeepEqual(executors, [])
+  test('the steps of `serve` know nothing of --compatible or link-time optimization', () => {
+    const steps = FILES.filter(({ path }) => path.startsWith('src/execution/serving/'))
+    assert.notDeepEqual(steps, [])
     assert.deepEqual(
-      executors.filter(({ text }) => /[cC]ompatible|\blto|Lto|LTO/.test(text)).map(({ path }) => path),
+      steps.filter(({ text }) => /[cC]ompatible|\blto|Lto|LTO/.test(text)).map(({ path }) => path),
       [],
     )
   })

@@ -31,6 +31,8 @@ export interface GuessedCall {
   readonly asked?: Promise<void>
   /** Runs a local program under the constraints of its build. Without it, the program is the node's own child. */
   readonly run?: RunForGuess | undefined
+  /** Called when its inputs go to a peer. */
+  readonly onSent?: ((peer: PeerId) => void) | undefined
   readonly onText?: (text: EarlyText) => void
   /** Its scan may reuse what another one has seen since then. A change in between only makes the guess useless. */
   readonly scannedAfter?: number

@@ -56,6 +56,8 @@ export type JobTimes = { -readonly [Phase in keyof Omit<JobPhases, 'totalMs'>]: 
   at?: PeerId | 'here'
   /** Since when, in milliseconds since 1970. */
   atSince?: number
+  /** Set once it is known that other machines may learn of the job. */
+  isShareable?: boolean
   /** The CPU time that its result took, if that came from a peer or the cache. */
   resultCpuMs?: number | undefined
   /** Set if its result is that of a guess, which a peer began before the call. */

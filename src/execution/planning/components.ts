@@ -5,12 +5,12 @@ import type { PathTable } from '../../inputs/path-table.ts'
 import type { KnownPeer } from '../../scheduler/peers/peer-table.ts'
 import type { ToolchainsInUse } from '../../shipping/toolchains-in-use.ts'
 import type { Call } from '../calls/call.ts'
-import type { ExecutorComponents } from '../executors/components.ts'
+import type { ServingComponents } from '../serving/components.ts'
 
 /** What the tools use of a node. */
 export interface ToolComponents
   extends Pick<
-      ExecutorComponents,
+      ServingComponents,
       | 'clock'
       | 'log'
       | 'localSlots'

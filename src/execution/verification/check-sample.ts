@@ -5,8 +5,9 @@ import type { CompileResult } from '../../cache/compile-result.ts'
 import type { Comparison, Job, Produced } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { callOf } from '../calls/call.ts'
-import { limitedTo } from '../executors/privacy-executor.ts'
 import type { PlanningComponents } from '../planning/components.ts'
+import { jobOf } from '../planning/job.ts'
+import { destinationsOf, type JobDestinations } from '../serving/job-destinations.ts'
 import { type IdlePeersComponents, repeatOnPeer } from './idle-peers.ts'
 import { outputsDigest } from './outputs-digest.ts'
 import type { Sample } from './samples.ts'
@@ -34,33 +35,42 @@ export async function checkSample(
 ): Promise<'done' | 'no-idle-slot'> {
   components.ledger.spend(CHECK_OVERHEAD_MS)
   const job = await planAgain(components, sample)
-  return job?.comparison === undefined ? 'done' : new Check(components, sample, job, job.comparison, signal).run()
+  const comparison = job?.steps.comparison
+  if (job === undefined || comparison === undefined) return 'done'
+  const to = destinationsOf(components, job)
+  return to.whyPrivate === undefined ? new Check(components, sample, { job, to, comparison }, signal).run() : 'done'
 }
 
-/** Undefined if it is no longer the same compile, or may no longer leave this machine. */
+/** Undefined if it is no longer the same compile. */
 async function planAgain(components: CheckComponents, { hello, began, key }: Sample): Promise<Job | undefined> {
   // With the original's start, `isValid` notices every change of an input since then, even one that was undone.
   const call = callOf(hello, began)
   const planned = await components.toolFor(call).plan(call)
   if (planned.kind !== 'action' || planned.policy.where === 'local') return undefined
-  const allowed = components.privacy.destinationsOf({ call, action: planned.action })
-  if (typeof allowed === 'string') return undefined
   const { identity } = planned.action
   const isSame = identity && (identity.key === key || identity.inDirectory?.().key === key)
-  return isSame ? limitedTo(allowed, { ...planned, call }) : undefined
+  return isSame ? jobOf(call, planned) : undefined
+}
+
+interface Repeatable {
+  readonly job: Job
+  readonly to: JobDestinations
+  readonly comparison: Comparison
 }
 
 class Check {
   readonly #components: CheckComponents
   readonly #sample: Sample
   readonly #job: Job
+  readonly #to: JobDestinations
   readonly #comparison: Comparison
   readonly #signal: AbortSignal
 
-  constructor(components: CheckComponents, sample: Sample, job: Job, comparison: Comparison, signal: AbortSignal) {
+  constructor(components: CheckComponents, sample: Sample, { job, to, comparison }: Repeatable, signal: AbortSignal) {
     this.#components = components
     this.#sample = sample
     this.#job = job
+    this.#to = to
     this.#comparison = comparison
     this.#signal = signal
   }
@@ -95,7 +105,7 @@ class Check {
       await wrongResults.accuse({ ...wrong, source: this.#job.action.size.source, contradictsItself })
     }
     if (digest === right) ledger.passed(worker.id)
-    else await wrongResults.replace(this.#job, key, first)
+    else await wrongResults.replace(this.#job, this.#to, key, first)
     return 'done'
   }
 
@@ -108,7 +118,7 @@ class Check {
     const begun = clock.now()
     let repeated: Awaited<ReturnType<typeof repeatOnPeer>>
     try {
-      repeated = await repeatOnPeer(this.#components, this.#job, isWanted, this.#signal)
+      repeated = await repeatOnPeer(this.#components, this.#job, this.#to, isWanted, this.#signal)
       return repeated
     } finally {
       ledger.spend(repeated?.cpuMs ?? clock.now() - begun)
@@ -118,12 +128,14 @@ class Check {
   /** The local compiler's result. Undefined if it fails, or may have read other inputs than the original did. */
   async #locally(): Promise<CompileResult | undefined> {
     const { clock, ledger, compileInBackground } = this.#components
-    const { action, call, caching } = this.#job
+    const { action, call, policy } = this.#job
+    const { runLocally: _, ...steps } = this.#job.steps
+    const { caching } = steps
     if (this.#comparison.redirectedTo === undefined || action.inputs?.kind !== 'tree') return undefined
     // A wrapper might answer from its own cache. The preload library and the build's variables would lead back to this node.
     const calledAs = action.command.calledAs ?? action.inputs.compiler
     const env = call.hello.env.filter((each) => !/^(?:LD_PRELOAD=|HG_)/.test(each))
-    const job = { ...this.#job, call: { ...call, hello: { ...call.hello, calledAs, env } }, runLocally: undefined }
+    const job = { call: { ...call, hello: { ...call.hello, calledAs, env } }, action, policy, steps }
     const begun = clock.now()
     let made: Produced | undefined
     try {

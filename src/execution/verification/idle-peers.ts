@@ -2,13 +2,14 @@ import type { CompileResult } from '../../cache/compile-result.ts'
 import type { Job } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Dispatcher } from '../../scheduler/placing/dispatcher.ts'
-import type { ExecutorComponents } from '../executors/components.ts'
-import { peerExecutor } from '../executors/peer-executor.ts'
-import { overdueMs } from '../executors/race.ts'
-import { placementOf } from '../executors/retrying-executor.ts'
+import type { ServingComponents } from '../serving/components.ts'
+import type { JobDestinations } from '../serving/job-destinations.ts'
+import { actionFor, placementOf } from '../serving/placement.ts'
+import { overdueMs } from '../serving/race.ts'
+import { sendToPeer } from '../serving/send-to-peer.ts'
 import type { Suspect } from './wrong-results.ts'
 
-export type IdlePeersComponents = ExecutorComponents & {
+export type IdlePeersComponents = ServingComponents & {
   readonly dispatcher: Pick<Dispatcher, 'peers'>
   /** Whether a peer has this node's version and platform. */
   readonly isAlike: (peer: PeerId) => boolean
@@ -29,20 +30,23 @@ export interface Repeated {
 export async function repeatOnPeer(
   components: IdlePeersComponents,
   job: Job,
+  to: JobDestinations,
   isWanted: (peer: PeerId) => boolean,
   signal: AbortSignal,
 ): Promise<Repeated | undefined> {
   const { clock, dispatcher, nameOf } = components
-  const placed = placementOf(components, job)
-  const isAble = (peer: PeerId) => isWanted(peer) && job.remote?.actionFor(job.action, peer) !== undefined
+  const { call, action, steps } = job
+  const request = { to, action }
+  const placed = placementOf(components, job, { to })
+  const isAble = (peer: PeerId) => isWanted(peer) && actionFor(job, request, peer) !== undefined
   const unable = new Set(dispatcher.peers().flatMap(({ id }) => (isAble(id) ? [] : id)))
   const lease = dispatcher.tryAcquire({ ...placed, kind: 'idle', remoteOnly: true, compatible: undefined }, unable)
   if (lease?.to !== 'peer') return undefined
   const begun = clock.now()
   try {
     const policy = { where: 'remote', priority: 'idle', timeoutMs: overdueMs(components, lease.expectedMs) } as const
-    const outcome = await peerExecutor(components).execute({ ...job, policy, lease }, signal)
-    const produced = outcome.kind === 'answered' ? outcome.produced : undefined
+    const outcome = await sendToPeer(components, { call, action, policy, steps }, request, lease, signal)
+    const produced = outcome.kind === 'result' ? outcome.produced : undefined
     return {
       worker: { id: lease.peer, name: nameOf(lease.peer) },
       result: produced?.readFrom === undefined ? undefined : produced.result,

@@ -2,7 +2,7 @@ import { pause } from '../../base/async/repeat.ts'
 import { messageOf } from '../../base/errors.ts'
 import { withLargeDigests } from '../../cache/large-outputs.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
-import type { Answered, Executor, Job } from '../../contract/action.ts'
+import type { Job, Result } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { hasOtherView } from '../calls/call.ts'
 import { CHECK_OVERHEAD_MS, type CheckComponents, checkSample } from './check-sample.ts'
@@ -38,18 +38,8 @@ export class Sampler {
     this.#components = components
   }
 
-  /** Wraps the executor that runs jobs on peers, to see their answers. */
-  around(remote: Executor): Executor {
-    return {
-      execute: async (job, signal) => {
-        // A worker does not preempt a client's idle compiles for the same client's build.
-        this.#check?.abort(BUILD_BEGAN)
-        const outcome = await remote.execute(job, signal)
-        // The answer to a speculative compile comes by again, with the job that takes it over.
-        if (outcome.kind === 'answered' && job.policy.priority !== 'speculative') await this.#observe(job, outcome)
-        return outcome
-      },
-    }
+  giveWay(): void {
+    this.#check?.abort(BUILD_BEGAN)
   }
 
   async stop(): Promise<void> {
@@ -58,7 +48,7 @@ export class Sampler {
     await this.#loop
   }
 
-  async #observe({ action, call, comparison }: Job, { place, produced }: Answered): Promise<void> {
+  async sample({ action, call, steps: { comparison } }: Job, { place, produced }: Result): Promise<void> {
     const { clock, ledger, self, isAlike } = this.#components
     if (place.at !== 'peer' || place.peer === self || produced.alternative !== undefined) return
     const now = clock.now()

@@ -3,11 +3,11 @@ import { SavedState, type StateFile } from '../../base/state/saved-state.ts'
 import { decodeAs } from '../../protocols/cbor.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Provenance } from '../../scheduler/peers/provenance.ts'
-import type { ResultChecks } from '../executors/executors.ts'
+import type { ResultChecks } from '../serving/components.ts'
 import { Sampler, type SamplerComponents } from './sampler.ts'
 import { isSavedLedger, SamplingLedger, type SamplingTotals } from './sampling-ledger.ts'
 import { VerifiedBuilds } from './verified-builds.ts'
-import { verifyingExecutor } from './verifying-executor.ts'
+import { correct, verify } from './verify.ts'
 import { WrongResults, type WrongResultsComponents } from './wrong-results.ts'
 
 export type VerificationComponents = Omit<SamplerComponents, 'ledger' | 'wrongResults' | 'distrusted'> &
@@ -17,7 +17,7 @@ export type VerificationComponents = Omit<SamplerComponents, 'ledger' | 'wrongRe
     readonly file: StateFile
   }
 
-/** Checks the results of peers: a sample in idle time, and all of them under `--verify`. */
+/** The checks, and what they have found. */
 export interface Verification extends ResultChecks {
   readonly totals: Readonly<SamplingTotals>
   readonly verified: VerifiedBuilds
@@ -51,8 +51,10 @@ export function createVerification(parts: VerificationComponents, init: { readon
     verified,
     takeUnreported: () => ledger.takeUnreported(),
     suspects: () => ledger.suspects(),
-    sampling: (remote) => sampler?.around(remote) ?? remote,
-    verifying: (inner, local) => verifyingExecutor(components, inner, local),
+    giveWay: () => sampler?.giveWay(),
+    sample: async (job, result) => sampler?.sample(job, result),
+    verify: (job, result) => verify(components, job, result),
+    correct: (...withheld) => correct(components, ...withheld),
     async stop() {
       await sampler?.stop()
       await saved.flush()

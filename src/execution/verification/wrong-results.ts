@@ -8,6 +8,7 @@ import { withDiagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import type { Job } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { DistrustedPeers } from '../../scheduler/peers/distrusted-peers.ts'
+import type { JobDestinations } from '../serving/job-destinations.ts'
 import type { SamplingLedger } from './sampling-ledger.ts'
 
 /** The machine that ran the compiler. */
@@ -59,7 +60,8 @@ export class WrongResults {
 
   /** Puts a local result, with diagnostics in the reader's own format, in the place of the wrong one under `key`. */
   async replace(
-    { action, policy, reader, call, comparison }: Job,
+    { action, call, steps: { reader, comparison } }: Job,
+    { isPrivate, sharing }: JobDestinations,
     key: ActionKey,
     result: CompileResult,
   ): Promise<void> {
@@ -67,7 +69,6 @@ export class WrongResults {
     // Under any other key, the result is bound to its directory.
     const made = withDiagnosticsIn(result, formatName(reader.ownFormat ?? PLAIN_FORMAT))
     const stored = key === action.identity?.key ? action.identity.toStored(made) : made
-    const { isPrivate, sharing = NOT_SHARED } = policy.cache ?? {}
     if (isPrivate) return cache.overrule(key, stored, NOT_SHARED)
     const isCommon = result.stderr.length === 0 || reader.format === undefined || (await reader.isCommon(result.stderr))
     // A result that may not be stored still rules out all others. An unobserved run does not show all its inputs.

@@ -1,12 +1,17 @@
 import { messageOf } from '../../base/errors.ts'
 import type { ActionKey } from '../../cache/digest.ts'
-import type { Declined, Executor } from '../../contract/action.ts'
+import type { Declined, Result } from '../../contract/action.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
-import { overdueMs } from '../../execution/executors/race.ts'
 import type { PlanningComponents } from '../../execution/planning/components.ts'
+import { destinationsOf } from '../../execution/serving/job-destinations.ts'
+import { lookUp, type Search } from '../../execution/serving/look-up.ts'
+import { overdueMs } from '../../execution/serving/race.ts'
+import { prepareEarly } from '../../execution/serving/run-on-peers.ts'
+import { awaitAnswer, sendToPeer } from '../../execution/serving/send-to-peer.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { DispatchJob, Lease } from '../../scheduler/placing/dispatcher.ts'
-import { EarlyCompile, type GuessedJob, planGuess } from '../speculation/early-compile.ts'
+import { EarlyCompile, type EarlyCompileComponents, type GuessedJob, planGuess } from '../speculation/early-compile.ts'
+import { compileOnOwnCore, type OwnCore } from './on-own-core.ts'
 import type { PastCompile } from './past-compile.ts'
 
 /** What became of a compile that nobody asked for. `costMs` is the CPU time that its compiler reported. */
@@ -32,45 +37,47 @@ export type CompileAhead = (
   onAbandoned: (key: ActionKey) => void,
 ) => Promise<AheadEnd>
 
-export type CompileAheadComponents = PlanningComponents & {
-  readonly executor: Executor
-  readonly overdueMarginMs: number
+export type CompileAheadComponents = EarlyCompileComponents & {
   readonly realPath: (path: string) => string
   /** Runs this machine's own share if its worker takes no input trees. */
-  readonly inPlace?: { readonly self: PeerId; readonly executor: Executor } | undefined
+  readonly inPlace?: OwnCore | undefined
 }
 
-/** Runs a past compile on a lease with the same tool and executor as a build, so that its result has the same key. Never rejects. */
+const NOTHING: AheadEnd = { kind: 'nothing', costMs: 0, again: false }
+
+/** Runs a past compile on a lease with the same tool and steps as a build, so that its result has the same key. Never rejects. */
 export function createCompileAhead(components: CompileAheadComponents): CompileAhead {
   const { log, realPath, inPlace } = components
 
   const compile: CompileAhead = async (pastCompile, lease, signal, onAbandoned) => {
-    const early = new EarlyCompile(components, { hello: helloOf(components, pastCompile), cancelled: signal, realPath })
-    const job = await early.planned
-    if (job === undefined) return { kind: 'nothing', costMs: 0, again: false }
     // A build that asks for the same waits for this compile, so it gets no more time than a build would give a peer.
-    const timeoutMs = overdueMs(components, lease.expectedMs)
-    const policy = { priority: 'idle', timeoutMs, cache: job.policy.cache } as const
-    const { executor } = lease.peer === inPlace?.self ? inPlace : components
-    const outcome = await early.run(executor, job, { policy, lease, onAbandoned, confirmsText: true })
-    lease.release()
-
-    if (outcome.kind === 'declined') {
-      const { usage } = outcome.answer ?? {}
-      const costMs = usage === undefined ? 0 : usage.userMs + usage.systemMs
-      const { exitCode = 0, stderr: diagnostics } = (await verdictOn(job, outcome)) ?? {}
-      if (exitCode !== 0 && diagnostics !== undefined) return { kind: 'failed', costMs, diagnostics }
-      const again = outcome.failures?.has(lease.peer) === true
-      return { kind: 'nothing', costMs, again, ...(diagnostics && { diagnostics }) }
+    const urgency = { priority: 'idle', timeoutMs: overdueMs(components, lease.expectedMs) } as const
+    const hello = helloOf(components, pastCompile)
+    const early = new EarlyCompile(components, { hello, cancelled: signal, realPath, urgency })
+    const job = await early.planned
+    const to = job && destinationsOf(components, job)
+    if (job === undefined || to === undefined || to.whyPrivate !== undefined) return NOTHING
+    const search = await lookUp(components, job, { to }, signal)
+    try {
+      const { key, hit } = search
+      if (key === undefined) return NOTHING
+      const outcome = await (hit ??
+        (lease.peer === inPlace?.self
+          ? compileOnOwnCore(components, job, inPlace, signal)
+          : compileOnPeer(components, job, { search, lease, signal, onAbandoned })))
+      lease.release()
+      if (outcome.kind === 'declined') return await endWithoutResult(job, outcome, lease.peer)
+      const { exitCode, result } = outcome.produced
+      const { costMs = 0, stderr: diagnostics } = result
+      result.stored?.release()
+      const isStored = hit === undefined && (await early.confirmText()) && (await early.store(search, outcome))
+      if (exitCode !== 0) return { kind: 'failed', costMs, diagnostics }
+      const cached = outcome.place.at === 'cache'
+      if (!cached && !isStored) return { kind: 'nothing', costMs, again: false, diagnostics }
+      return { kind: 'ready', key, cached, costMs: cached ? 0 : costMs, diagnostics }
+    } finally {
+      search.endAfter(undefined)
     }
-    if (outcome.kind !== 'finished' || outcome.lookup === undefined || outcome.result === undefined)
-      return { kind: 'nothing', costMs: 0, again: false }
-    await outcome.stored
-    const { costMs = 0, stderr: diagnostics } = outcome.result
-    if (outcome.exitCode !== 0) return { kind: 'failed', costMs, diagnostics }
-    const cached = outcome.place.at === 'cache'
-    if (!cached && !early.isStored) return { kind: 'nothing', costMs, again: false, diagnostics }
-    return { kind: 'ready', key: outcome.lookup.key, cached, costMs: cached ? 0 : costMs, diagnostics }
   }
 
   return async (pastCompile, lease, signal, onAbandoned) => {
@@ -78,11 +85,45 @@ export function createCompileAhead(components: CompileAheadComponents): CompileA
       return await compile(pastCompile, lease, signal, onAbandoned)
     } catch (error) {
       log.debug('a compile ahead came to nothing', { source: pastCompile.source, why: messageOf(error) })
-      return { kind: 'nothing', costMs: 0, again: false }
+      return NOTHING
     } finally {
       lease.release()
     }
   }
+}
+
+interface PeerRequest {
+  readonly search: Search
+  readonly lease: Lease
+  readonly signal: AbortSignal
+  readonly onAbandoned: (key: ActionKey) => void
+}
+
+async function compileOnPeer(
+  components: CompileAheadComponents,
+  job: GuessedJob,
+  { search, lease, signal, onAbandoned }: PeerRequest,
+): Promise<Result | Declined> {
+  const reason = await prepareEarly(components, job, search, lease)
+  if (reason !== undefined) return { kind: 'declined', reason }
+  const request = { lease, since: components.clock.now(), result: sendToPeer(components, job, search, lease, signal) }
+  let outcome: Result | Declined | undefined
+  try {
+    outcome = await awaitAnswer(components, job, request)
+    if (outcome.kind === 'result') await components.checks?.sample(job, outcome)
+    return outcome
+  } finally {
+    const isTimedOut = outcome?.kind === 'declined' && outcome.failures?.get(lease.peer)?.code === 'timed-out'
+    if (search.key !== undefined && (outcome === undefined || isTimedOut)) onAbandoned(search.key)
+  }
+}
+
+async function endWithoutResult(job: GuessedJob, declined: Declined, peer: PeerId): Promise<AheadEnd> {
+  const { usage } = declined.answer ?? {}
+  const costMs = usage === undefined ? 0 : usage.userMs + usage.systemMs
+  const { exitCode = 0, stderr: diagnostics } = (await verdictOn(job, declined)) ?? {}
+  if (exitCode !== 0 && diagnostics !== undefined) return { kind: 'failed', costMs, diagnostics }
+  return { kind: 'nothing', costMs, again: declined.failures?.has(peer) === true, ...(diagnostics && { diagnostics }) }
 }
 
 /** Which peers would return a result for a past compile that may be cached. Undefined if it cannot be compiled ahead now. */
@@ -91,8 +132,9 @@ export async function peersFor(
   pastCompile: PastCompile,
 ): Promise<DispatchJob['suits']> {
   const job = await planGuess(components, helloOf(components, pastCompile), { cancelled: new AbortController().signal })
-  if (job?.ahead === undefined) return undefined
-  const { action, ahead, remote } = job
+  const { ahead, remote } = job?.steps ?? {}
+  if (job === undefined || ahead === undefined) return undefined
+  const { action } = job
   return (peer) => {
     const toolchains = components.peers().find(({ id }) => id === peer)?.announcement.toolchains ?? []
     const identical = toolchains.find(({ id }) => id === action.command.toolchain)
@@ -115,7 +157,7 @@ function helloOf({ fileView }: PlanningComponents, { hello }: PastCompile): Laun
  * failed, or if the peer was a compatible one, which saw only expanded source.
  */
 async function verdictOn(
-  { ahead }: GuessedJob,
+  { steps: { ahead } }: GuessedJob,
   { reason, answer, alternative }: Declined,
 ): Promise<{ readonly exitCode: number | undefined; readonly stderr: Uint8Array } | undefined> {
   return reason !== 'preprocess-failed' && alternative === undefined ? answer : ahead?.checkSyntax()

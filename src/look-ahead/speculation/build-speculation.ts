@@ -4,10 +4,10 @@ import { memoize } from '../../base/collections/memoize.ts'
 import { messageOf } from '../../base/errors.ts'
 import { PREDICTIONS_MAX, SILENT_MS, UNLEARNED_MAX } from '../../base/limits/speculation-limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
-import type { Job, Outcome } from '../../contract/action.ts'
+import type { Finished, Job } from '../../contract/action.ts'
 import type { CallFiles, Planned } from '../../contract/tool.ts'
 import type { LauncherConnection } from '../../execution/calls/launcher-connection.ts'
-import { placementOf } from '../../execution/executors/retrying-executor.ts'
+import { placementOf } from '../../execution/serving/placement.ts'
 import { besideGuesses } from '../../scheduler/placing/beside-guesses.ts'
 import type { Demand } from '../../scheduler/placing/demand.ts'
 import type { Dispatcher, DispatchJob } from '../../scheduler/placing/dispatcher.ts'
@@ -17,7 +17,7 @@ import type { SpawnerConnection } from './build-spawner.ts'
 import { asGuess, type Candidate, candidateOf, type Seen } from './candidate.ts'
 import { Candidates } from './candidates.ts'
 import { Forecast, type Prediction } from './forecast.ts'
-import type { Guess, StoredGuess } from './guess.ts'
+import type { Guess } from './guess.ts'
 import { GuessRunner, type GuessRunnerComponents } from './guess-runner.ts'
 import { Guesses } from './guesses.ts'
 import { inSlices } from './in-slices.ts'
@@ -41,8 +41,7 @@ interface OpenCall {
   /** Its output. */
   readonly id: string
   readonly guess: Guess | undefined
-  readonly stored: StoredGuess | undefined
-  readonly end: (outcome: Outcome | undefined) => void
+  readonly end: (outcome: Finished | undefined) => void
 }
 
 /** How often to look for room, or for an output's directory, without an event. */
@@ -110,21 +109,20 @@ export class BuildSpeculation {
     this.#counts.noteCall()
     this.#pace.noteCall(this.#calledAt, this.#counts.running)
     this.guesses.noteCall()
-    const [guess, stored] = [this.guesses.take(id), this.guesses.takeStored(id)]
-    const isReady = stored !== undefined || guess?.hasEnded === true
-    const done = isReady ? this.#pace.collects() : this.#pace.waits(this.#calledAt)
+    const guess = this.guesses.take(id)
+    const done = guess?.hasEnded ? this.#pace.collects() : this.#pace.waits(this.#calledAt)
     const begun = this.#calledAt
     const forget = this.#runner.spareCores.noteCall(call.times)
-    const end = (outcome: Outcome | undefined) => {
+    const end = (outcome: Finished | undefined) => {
       forget()
       this.#ended(outcome, begun)
       done(this.#calledAt)
     }
-    return { id, guess, stored, end }
+    return { id, guess, end }
   }
 
   /** The build has to compile this, so it will probably have to compile others. */
-  missed(job: Job & Pick<Planned, 'series'>, { source, output }: CallFiles): void {
+  missed(job: Job<Planned>, { source, output }: CallFiles): void {
     if (this.#stopping.signal.aborted) return
     const { hello, env, options, launcher } = job.call
     const { cwd, tool, args, stderrIsTerminal } = hello
@@ -136,7 +134,7 @@ export class BuildSpeculation {
     this.#knownFiles.noteRead(asked.inputs)
     // A build's first calls have no compatible compilers while those are being probed.
     const context = [stderrIsTerminal, job.action.alternatives?.length]
-    const clues = { series: job.series, pid: launcher?.pid }
+    const clues = { series: job.steps.series, pid: launcher?.pid }
     if (!options.allCores && canUseIdleCore(this.#components, job)) this.#counts.fitForIdleCores += 1
     this.#unlearned.push({ job, cwd, env, source, output, context, asked, words: [tool, ...args], ...clues })
     if (this.#unlearned.length > UNLEARNED_MAX) this.#unlearned.shift()
@@ -145,10 +143,10 @@ export class BuildSpeculation {
   }
 
   /** After a compile error, no guess starts unless the build goes on, as it does with `-k`. */
-  #ended(outcome: Outcome | undefined, begun: number): void {
+  #ended(outcome: Finished | undefined, begun: number): void {
     this.#counts.running -= 1
     this.#calledAt = this.#components.clock.now()
-    if (outcome?.kind !== 'finished') return
+    if (outcome === undefined) return
     if (outcome.place.at === 'cache') this.#counts.hits += 1
     if (outcome.place.at === 'local') this.#counts.localMs += this.#calledAt - begun
     if (outcome.exitCode) this.#hasFailed = true
@@ -156,7 +154,7 @@ export class BuildSpeculation {
 
   /** What the queue is told of a call that competes with these guesses. */
   beside(call: DispatchJob): DispatchJob {
-    const runsLocally = () => [...this.#runner.local].some(({ localRun }) => localRun !== undefined)
+    const runsLocally = () => [...this.#runner.local].some(({ isLocal }) => isLocal)
     return besideGuesses(this.#components, call, {
       ...this.#backlog,
       arePredicted: this.#candidates.predicted.size > 0,
@@ -273,7 +271,9 @@ export class BuildSpeculation {
   async #guessOne(demand: Demand, examples: ReadonlyMap<Seen, DispatchJob>): Promise<boolean> {
     const { clock, costs, cores, dispatcher, treeFiles } = this.#components
     const { peers, slots, free, throughput, speed } = demand
-    const prefersBatches = [...examples.keys()].some(({ job }) => peers.every((id) => job.remote?.prefersBatches?.(id)))
+    const prefersBatches = [...examples.keys()].some(({ job }) =>
+      peers.every((id) => job.steps.remote?.prefersBatches?.(id)),
+    )
     const { isHopeful, compiles, running, mostRunning, guessed } = this.#counts
     // Calls are prepared one by one, so batches have to stay ahead of those that wait for peers.
     const needs = { slots, free, extra: prefersBatches ? mostRunning : 0, waiting: this.#runner.waiting.size }

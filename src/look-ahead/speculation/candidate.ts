@@ -1,14 +1,15 @@
 import { inFolder } from '../../base/paths/file-name.ts'
 import { isProcessPath } from '../../base/paths/process-path.ts'
 import type { Job } from '../../contract/action.ts'
+import type { Planned } from '../../contract/tool.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
-import type { ExecutorComponents } from '../../execution/executors/components.ts'
+import type { ServingComponents } from '../../execution/serving/components.ts'
 import type { DispatchJob } from '../../scheduler/placing/dispatcher.ts'
 import type { CompileSize } from '../../scheduler/placing/job-costs.ts'
 import type { Prediction } from './forecast.ts'
 import type { SeenCall } from './listings.ts'
 
-export type Seen = SeenCall & { readonly job: Job }
+export type Seen = SeenCall & { readonly job: Job<Planned> }
 
 /** A predicted call that may become a guess. */
 export interface Candidate extends Prediction<Seen> {
@@ -24,7 +25,7 @@ export interface Candidate extends Prediction<Seen> {
 
 /** Its cost is estimated without a scan, as if it had the headers of the call that it is derived from. */
 export function candidateOf(
-  { treeFiles, costs }: Pick<ExecutorComponents, 'treeFiles' | 'costs'>,
+  { treeFiles, costs }: Pick<ServingComponents, 'treeFiles' | 'costs'>,
   prediction: Prediction<Seen>,
   due: 'yes' | 'maybe',
 ): Candidate {

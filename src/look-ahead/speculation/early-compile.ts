@@ -5,51 +5,59 @@ import { sha256 } from '../../base/data/digest.ts'
 import { messageOf } from '../../base/errors.ts'
 import { type Moment, momentOf } from '../../cache/cacheable.ts'
 import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
-import type { CachingPlan, Executor, Job, Outcome, Plan, Policy, Produced } from '../../contract/action.ts'
+import type { Job, Policy, Produced, Result } from '../../contract/action.ts'
 import type { Planned } from '../../contract/tool.ts'
 import { type Call, callOf, type EarlyText, type GuessedCall } from '../../execution/calls/call.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
 import type { PlanningComponents } from '../../execution/planning/components.ts'
+import { jobOf } from '../../execution/planning/job.ts'
 import { type FileNames, fileFinder } from '../../execution/privacy/scanned-files.ts'
 import type { TreeShipment } from '../../execution/remote/shipment.ts'
+import type { ServingComponents } from '../../execution/serving/components.ts'
+import type { Search } from '../../execution/serving/look-up.ts'
+import { canStore, store } from '../../execution/serving/store.ts'
 
 /** A call that no launcher has made yet, with its plan. */
-export type GuessedJob = Planned & { readonly call: Call }
+export type GuessedJob = Job<Planned>
 
 /** Whether a peer may run a job, or its steps. */
-export function usesPeers({ policy }: Plan): boolean {
+export function usesPeers({ policy }: { readonly policy: Policy }): boolean {
   return policy.where === 'any' || policy.sendsSteps === true
 }
+
+type Urgency = Pick<Policy, 'priority' | 'timeoutMs'>
 
 /** Plans a predicted call like any other. Undefined if it could not be distributed or has no key. Never rejects. */
 export async function planGuess(
   components: PlanningComponents,
   hello: LauncherHello,
   guess: Call['guess'],
+  urgency: Urgency = { priority: 'speculative' },
 ): Promise<GuessedJob | undefined> {
   const call = { ...callOf(hello, momentOf(components.clock)), guess }
   try {
     const tool = components.toolFor(call)
     const planned = await (tool.planGuess?.(call) ?? tool.plan(call))
     const isUsable = planned.kind === 'action' && usesPeers(planned) && planned.action.identity
-    return isUsable && (planned.invocation ?? planned.series) ? { ...planned, call } : undefined
+    if (!isUsable || !(planned.invocation ?? planned.series)) return undefined
+    const { where, sendsSteps, localReason, localCause, cache } = planned.policy
+    // The rules for --no-cache and --recache are for the call that takes it over.
+    const policy = { where, localReason, localCause, cache: call.options.cache ? cache : undefined, ...urgency }
+    return jobOf(call, planned, sendsSteps ? { ...policy, sendsSteps } : policy)
   } catch (error) {
     components.log.debug('a guess could not be planned', { args: hello.args, why: messageOf(error) })
     return undefined
   }
 }
 
+export type EarlyCompileComponents = PlanningComponents & ServingComponents
+
 export interface EarlyCompileInit extends Omit<GuessedCall, 'onText'> {
   readonly hello: LauncherHello
+  readonly urgency?: Urgency
   readonly realPath: (path: string) => string
   /** Returns a function that withdraws the job's cached results. That is kept for long, and must not hold the job. */
   readonly withdrawalOf?: (job: GuessedJob) => () => void
-}
-
-export interface EarlyRun extends Pick<Job, 'lease' | 'onAttempt' | 'onAbandoned' | 'awaitTurn'> {
-  readonly policy: Omit<Policy, 'where'>
-  /** Whether doubtful preprocessed source is confirmed at once, so that its result can be stored. */
-  readonly confirmsText: boolean
 }
 
 /**
@@ -58,18 +66,20 @@ export interface EarlyRun extends Pick<Job, 'lease' | 'onAttempt' | 'onAbandoned
  */
 export class EarlyCompile {
   readonly planned: Promise<GuessedJob | undefined>
-  /** Whether its result was passed on to the cache. */
-  isStored = false
+  /** Set once it has been planned. */
+  job: GuessedJob | undefined
   /** Set if it was preprocessed in a group. */
   group: { isRejected: boolean } | undefined
+  readonly #components: EarlyCompileComponents
   readonly #init: EarlyCompileInit
-  #job: GuessedJob | undefined
   #objection: Promise<Uncached | undefined> | undefined
   #confirm: (() => Promise<boolean>) | undefined
 
-  constructor(components: PlanningComponents, init: EarlyCompileInit) {
+  constructor(components: EarlyCompileComponents, init: EarlyCompileInit) {
+    this.#components = components
     this.#init = init
-    this.planned = planGuess(components, init.hello, { ...init, onText: (text) => this.#noteText(text) })
+    const guess = { ...init, onText: (text: EarlyText) => this.#noteText(text) }
+    this.planned = planGuess(components, init.hello, guess, init.urgency).then((job) => (this.job = job))
   }
 
   /** Whether its preprocessed source may have come from other files than its key covers. */
@@ -85,36 +95,31 @@ export class EarlyCompile {
 
   /** Whether its inputs were those of its key all the while. It has one result, so this is checked once. */
   async isValid(produced: Produced, ended: Moment): Promise<boolean> {
-    this.#objection ??= this.#job?.caching?.objection(produced, ended) ?? Promise.resolve(UNPROVEN)
+    this.#objection ??= this.job?.steps.caching?.objection(produced, ended) ?? Promise.resolve(UNPROVEN)
     return !(await this.#objection) && !this.group?.isRejected
   }
 
-  /** Runs the planned job. It writes nothing but the cache. */
-  run(executor: Executor, job: GuessedJob, { policy, confirmsText, ...attempt }: EarlyRun): Promise<Outcome> {
-    this.#job = job
-    const objection: CachingPlan['objection'] = async (produced, ended) => {
-      const isCertain = confirmsText ? await this.confirmText() : !this.hasDoubtfulText
-      this.isStored = isCertain && (await this.isValid(produced, ended))
-      return this.isStored ? undefined : UNPROVEN
-    }
-    return executor.execute(
-      {
-        ...job,
-        ...attempt,
-        caching: { objection, watchInputs: () => job.caching?.watchInputs() },
-        policy: { ...policy, where: attempt.awaitTurn ? 'local' : 'remote' },
-      },
-      this.#init.cancelled,
-    )
+  /** Stores a new result if it belongs to its key, and resolves to whether it did. Its text must not be in doubt. */
+  async store(search: Search, { produced, place }: Result): Promise<boolean> {
+    const { cache, clock } = this.#components
+    const { job } = this
+    if (job === undefined || search.newResult !== 'stored' || produced.readFrom === undefined) return false
+    if (!canStore(search, produced) || !(await this.isValid(produced, momentOf(clock)))) return false
+    const result = produced.readFrom === 'copies' ? await cache.storeLarge(produced.result) : produced.result
+    result.stored?.release()
+    const storing = store(this.#components, job, search, { ...produced, result }, place)
+    cache.expectStore?.(storing, search.key)
+    await storing
+    return true
   }
 
   #noteText(text: EarlyText): void {
-    const inputs = this.#job?.action.inputs
+    const inputs = this.job?.action.inputs
     assert(inputs?.kind === 'tree', 'a guess has a key, and so an input tree')
     this.#confirm = doubtsAbout(text, inputs, { cwd: this.#init.hello.cwd, realPath: this.#init.realPath })
     if (text.onGroupsRejected === undefined) return
     this.group ??= { isRejected: false }
-    text.onGroupsRejected(rejection(this.group, this.#job && this.#init.withdrawalOf?.(this.#job)))
+    text.onGroupsRejected(rejection(this.group, this.job && this.#init.withdrawalOf?.(this.job)))
   }
 }
 

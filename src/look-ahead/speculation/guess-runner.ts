@@ -104,7 +104,7 @@ export class GuessRunner {
       this.waiting.set(guess, candidate)
       void guess.started.then(() => {
         this.waiting.delete(guess)
-        if (guess.localRun === undefined) this.local.delete(guess)
+        if (!guess.isLocal) this.local.delete(guess)
         else if (!this.local.has(guess) && !job.policy.sendsSteps) this.spareCores.guesses.add(guess)
         if (guess.isRunning) this.#sent.set(guess, candidate)
         this.#build.wake()
@@ -174,7 +174,7 @@ export class GuessRunner {
     void this.#components.tasks.track(run(guess, job).then((end) => this.#onEnd(candidate, guess, end)))
   }
 
-  async #onEnd(candidate: Candidate, guess: Guess, end: GuessEnd): Promise<void> {
+  #onEnd(candidate: Candidate, guess: Guess, end: GuessEnd): void {
     const { guesses, counts, wake } = this.#build
     const { id } = candidate
     this.local.delete(guess)
@@ -183,7 +183,7 @@ export class GuessRunner {
     if (end === 'cached') counts.wastedScans += 1
     if (end === 'ready' || end === 'cached') {
       counts.failures = 0
-      await guesses.ready(id, guess)
+      guesses.ready(id, guess)
     } else if (end === 'failed') {
       counts.failures += 1
       guesses.failed(id, guess)

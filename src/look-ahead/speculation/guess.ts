@@ -1,24 +1,25 @@
+import assert from 'node:assert'
 import { isDeepStrictEqual } from 'node:util'
-import { LOCAL_CAUSES } from '../../action/local-reason.ts'
 import { messageOf } from '../../base/errors.ts'
 import { momentOf } from '../../cache/cacheable.ts'
-import type { CompileCache } from '../../cache/compile-cache.ts'
 import { outputBytes } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
-import type { Answered, Attempt, Executor, Job, Outcome, Policy } from '../../contract/action.ts'
+import type { Declined, Job, Result, Run } from '../../contract/action.ts'
 import type { Call, RunForGuess } from '../../execution/calls/call.ts'
 import type { JobLog, JobPlace, JobTimes } from '../../execution/calls/job-log.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
-import { GUESSED_LOCALLY } from '../../execution/executors/fallback-executor.ts'
-import { placementOf } from '../../execution/executors/retrying-executor.ts'
 import type { PlanningComponents } from '../../execution/planning/components.ts'
+import { lookUp, type Search } from '../../execution/serving/look-up.ts'
+import { leaseFor, prepareEarly } from '../../execution/serving/run-on-peers.ts'
+import { awaitAnswer, isBusy, sendToPeer } from '../../execution/serving/send-to-peer.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { DispatchJob } from '../../scheduler/placing/dispatcher.ts'
+import type { DispatchJob, Lease } from '../../scheduler/placing/dispatcher.ts'
 import type { Arrive } from './batch.ts'
 import type { BuildFileAccess } from './build-files/build-file.ts'
 import { EarlyCompile, type GuessedJob } from './early-compile.ts'
-import { guessLocally, type LocalGuessComponents } from './local-guess.ts'
+import { destinationsOfGuess, type GuessPrivacyComponents, noteSent } from './guess-privacy.ts'
+import { guessLocally, guessWithSteps, type LocalGuessComponents, placeOfLocalGuess } from './local-guess.ts'
 
 /** What became of the guesses that were sent to peers. Times are those that the peers spent. */
 export interface GuessTotals {
@@ -31,11 +32,10 @@ export interface GuessTotals {
 }
 
 export type GuessComponents = PlanningComponents &
-  LocalGuessComponents & {
-    readonly executor: Executor
+  LocalGuessComponents &
+  GuessPrivacyComponents & {
     readonly totals: GuessTotals
     readonly buildFiles: Pick<BuildFileAccess, 'realPath'>
-    readonly cache: Partial<Pick<CompileCache, 'has'>>
     readonly jobs: Pick<JobLog, 'beginGuess'>
   }
 
@@ -45,50 +45,41 @@ export type GuessComponents = PlanningComponents &
  */
 export type GuessEnd = 'ready' | 'cached' | 'failed' | 'lost'
 
-/** All that is kept of a guess whose result is left to the cache. */
-export interface StoredGuess {
-  readonly key: ActionKey
-  readonly place: JobPlace
-  readonly times: JobTimes['guess']
-  readonly spentMs: number
-}
+export type GuessTerms = Pick<DispatchJob, 'isCritical' | 'keepsSlot' | 'backlogMs' | 'giveWay' | 'localRoom'>
 
-/** A guess trusts file checks of this age. The call that takes it over checks all files itself. */
+/** A guess trusts file checks of this age. The call that joins it checks all files itself. */
 const SCAN_REUSE_MS = 500
-const ON_SPARE_CORE: JobPlace = { at: 'local', reason: 'peers-busy', cause: LOCAL_CAUSES.busy }
 const NOT_WANTED = new Error('no build waits for it')
-/** Makes the job that took a guess over start afresh, without blaming the peer. */
-const TRY_AGAIN: Outcome = { kind: 'declined', reason: 'peers-lost', next: 'peer' }
+/** Makes the call that has joined a guess start afresh, without blaming the peer. */
+const TRY_AGAIN: Declined = { kind: 'declined', reason: 'peers-lost', next: 'peer' }
 
 /**
  * One compile that runs before its build asks for it. A call gets its result only if all of these hold:
  *
  * 1. The call has exactly the same action (`isFor`).
  * 2. The compiler read verified copies, or the files did not change while they were read (`#judge`).
- * 3. Doubtful preprocessed source comes out the same when the call arrives (`attempt`).
+ * 3. Doubtful preprocessed source comes out the same when the call arrives (`join`).
  */
 export class Guess {
+  readonly hello: LauncherHello
+  /** Set once it has a result: its place, and its times for the job log. */
+  made: { readonly place: JobPlace; readonly times: JobTimes['guess'] } | undefined
+  /** The size of the outputs that it holds. */
+  bytes = 0
+  /** Set if its result is left to the cache, where its call finds it under this key. */
+  cachedAs: ActionKey | undefined
   readonly #components: GuessComponents
   readonly #cancelled = new AbortController()
-  readonly hello: LauncherHello
-  /** Resolves when it has been planned. */
-  readonly planned: Promise<GuessedJob | undefined>
-  readonly #attempt = Promise.withResolvers<Attempt | undefined>()
-  readonly #compile: EarlyCompile
-  /** The peer's answer, once it has been judged. Undefined until the request is sent. */
-  #judged: Promise<Outcome> | undefined
   readonly #asked = Promise.withResolvers<void>()
-  #lease: Attempt['lease'] | undefined
+  readonly #started = Promise.withResolvers<void>()
+  #compile: EarlyCompile | undefined
+  #run: Run | undefined
+  #storedAs: ActionKey | undefined
   #isAsked = false
   #needsPeer = false
   #isBatched = false
-  #sentAt: number | undefined
   #endedAt: number | undefined
-  #answered: Pick<Answered, 'produced' | 'place'> | undefined
-  /** Set if it runs on this machine instead of a peer. */
-  localRun: Job['startedLocally']
-  #sendsSteps = false
-  /** The CPU time that the peer reported. */
+  /** The CPU time that the compiler reported. */
   #cpuMs: number | undefined
   /** Removes it from the running jobs. */
   #unlist: (() => void) | undefined
@@ -101,186 +92,176 @@ export class Guess {
       run,
       cancelled: this.#cancelled.signal,
       asked: this.#asked.promise,
+      onSent: (peer) => noteSent(components, this.#early.job, peer),
       withdrawalOf: (job) => withdrawalOf(components, job),
       scannedAfter: components.clock.now() - SCAN_REUSE_MS,
       realPath: (path) => components.buildFiles.realPath(path),
     })
-    this.planned = this.#compile.planned
   }
 
-  /** The time that a peer has spent on it. */
+  get #early(): EarlyCompile {
+    return this.#compile ?? assert.fail('its result is left to the cache')
+  }
+
+  /** Undefined if it could not be planned, or if its result is left to the cache. */
+  get planned(): Promise<GuessedJob | undefined> | undefined {
+    return this.#compile?.planned
+  }
+
+  /** Resolves when it has left the queue, or has ended without running. */
+  get started(): Promise<void> {
+    return this.#started.promise
+  }
+
+  get hasEnded(): boolean {
+    return this.#endedAt !== undefined
+  }
+
+  /** Whether it has started on this machine. */
+  get isLocal(): boolean {
+    return this.#run !== undefined && this.#run.lease === undefined
+  }
+
+  /** Whether it has a peer's slot, or waits for one. */
+  get isRunning(): boolean {
+    return this.#needsPeer && !this.hasEnded
+  }
+
+  /** Whether it was made with a batch, and so earlier than a peer had room, and has not been sent yet. */
+  get waitsInBatch(): boolean {
+    return this.#isBatched && this.isRunning && this.#run === undefined
+  }
+
+  /** The time that a compiler has spent on it. */
   get spentMs(): number {
     const now = this.#endedAt ?? this.#components.clock.now()
-    return this.#cpuMs ?? (this.queuedMs > 0 ? 0 : now - (this.#sentAt ?? now))
+    return this.#cpuMs ?? (this.queuedMs > 0 ? 0 : now - (this.#run?.since ?? now))
   }
 
   /** For how long it has been waiting in a peer's queue. Zero once it may have started. */
   get queuedMs(): number {
-    return this.#sentAt !== undefined && this.#lease?.waits?.() ? this.#components.clock.now() - this.#sentAt : 0
+    return this.#run?.lease?.waits?.() ? this.#components.clock.now() - this.#run.since : 0
   }
 
-  /** The size of the outputs that it holds. */
-  get bytes(): number {
-    return this.#answered === undefined ? 0 : outputBytes(this.#answered.produced.result)
-  }
-
-  /** Resolves when it has left the queue, or has ended without running. */
-  get started(): Promise<unknown> {
-    return this.#attempt.promise
-  }
-
-  /** Queues and runs the planned job, through the same executor as a build's. Never rejects. */
-  async run(
-    job: GuessedJob,
-    terms: Pick<DispatchJob, 'isCritical' | 'keepsSlot' | 'backlogMs' | 'giveWay'> &
-      Required<Pick<DispatchJob, 'localRoom'>>,
-    arrive?: Arrive,
-  ): Promise<GuessEnd> {
-    const { log, executor } = this.#components
-    const own = { ...terms, needsPreprocessing: (peer: PeerId) => needsPreprocessing(job, peer) }
-    const remote: Job['remote'] = job.remote && {
-      ...job.remote,
-      prepare: async (peer) => {
-        if (arrive !== undefined) await Promise.race([arrive(), this.#asked.promise, this.started])
-        return job.remote?.prepare?.(peer)
-      },
-      placement: (given, tried) => {
-        const { remoteOnly: _, ...placed } = job.remote?.placement?.(given, tried) ?? given
-        // It is preprocessed before it is placed, so that cost can no longer be saved.
-        const compatible = placed.compatible && { ...placed.compatible, clientMs: 0 }
-        return { ...placed, ...own, compatible, kind: 'guess', asked: this.#asked.promise }
-      },
-    }
+  /** Looks the planned job up, and runs it where the queue says. Never rejects. */
+  async run(job: GuessedJob, terms: GuessTerms, arrive?: Arrive): Promise<GuessEnd> {
+    const components = this.#components
+    const guessed = { ...terms, kind: 'guess', asked: this.#asked.promise, needsLocalSlot: false } as const
+    const among = (placed: DispatchJob): DispatchJob => ({
+      ...placed,
+      ...guessed,
+      needsPreprocessing: (peer) => needsPreprocessing(job, peer),
+      // It is preprocessed before it is placed, so that cost can no longer be saved.
+      compatible: placed.compatible && { ...placed.compatible, clientMs: 0 },
+    })
     this.#needsPeer = true
     this.#isBatched = arrive !== undefined
     void this.started.then(arrive)
-    // The rules for --no-cache and --recache are for the job that takes it over.
-    const cache = job.call.options.cache ? job.policy.cache : undefined
+    let search: Search | undefined
     try {
-      if (job.policy.sendsSteps) {
-        const queued = { ...placementOf(this.#components, job), needsLocalSlot: false, ...own }
-        return await this.#runWithSteps(job, cache, { ...queued, kind: 'guess', asked: this.#asked.promise })
-      }
-      const outcome = await this.#compile.run(
-        executor,
-        { ...job, remote },
-        {
-          policy: { priority: 'speculative', cache },
-          confirmsText: false,
-          onAttempt: (attempt) => this.#sent(job, attempt, cache !== undefined),
-        },
-      )
-      if (outcome.kind === 'finished') await outcome.stored
-      if (outcome.kind !== 'declined')
-        return this.#judged === undefined ? 'cached' : (await this.#judged) === TRY_AGAIN ? 'lost' : 'ready'
-      if (outcome.next === 'local')
-        return (await this.runLocally(job, terms.isCritical ? GUESSED_LOCALLY : ON_SPARE_CORE)) ? 'ready' : 'lost'
-      return outcome.next === 'peer' ? 'lost' : 'failed'
+      const to = destinationsOfGuess(components, job)
+      if (to === undefined) return 'failed'
+      search = await lookUp(components, job, { to, among }, this.#cancelled.signal)
+      search.hit?.produced.result.stored?.release()
+      if (search.hit) return 'cached'
+      if (arrive !== undefined && !job.policy.sendsSteps)
+        await Promise.race([arrive(), this.#asked.promise, this.started])
+      if (!job.policy.sendsSteps && (await prepareEarly(components, job, search, search.lease))) return 'failed'
+      const place = await leaseFor(components, job, search, search.lease, new Set(), this.#cancelled.signal)
+      if (place.to === 'peer') return await this.#runWithPeer(job, search, place)
+      if (place.to === 'nowhere' || job.policy.sendsSteps) return 'lost'
+      search.endAfter(undefined) // Its call looks it up again, and stores it.
+      return (await this.runLocally(job, placeOfLocalGuess(terms.isCritical ? 'critical' : 'busy'))) ? 'ready' : 'lost'
     } catch (error) {
-      log.debug('a guess came to nothing', { source: job.subject, why: messageOf(error) })
+      components.log.debug('a guess came to nothing', { source: job.steps.subject, why: messageOf(error) })
       return 'lost'
     } finally {
+      search?.endAfter(undefined)
       this.#needsPeer = false
       this.#unlist?.()
-      this.#attempt.resolve(undefined)
+      this.#started.resolve()
     }
   }
 
-  /** Runs a job on this machine whose steps go to peers. After a cache miss, it waits in the queue until a peer has room. */
-  async #runWithSteps(job: GuessedJob, cache: Policy['cache'], queued: DispatchJob): Promise<GuessEnd> {
-    const { clock, dispatcher, executor, totals } = this.#components
-    const run = Promise.withResolvers<Awaited<Job['startedLocally']>>()
-    let hasNoPeer = false
-    const awaitTurn = async () => {
-      const turn = await dispatcher.acquire(queued, new Set(), this.#cancelled.signal)
-      hasNoPeer = turn.to !== 'peer'
-      if (turn.to !== 'peer') return undefined
-      totals.started += 1
-      this.#sendsSteps = true
-      this.#sentAt = clock.now()
-      this.localRun = run.promise
-      this.#list(job, 'here')
-      this.#attempt.resolve(undefined)
-      return turn
-    }
+  /** Sends the job to the peer of the lease, or runs it here if it only sends its steps. It then stores the result. */
+  async #runWithPeer(job: GuessedJob, search: Search, lease: Lease): Promise<GuessEnd> {
+    const components = this.#components
+    const { signal } = this.#cancelled
+    const early = this.#early
+    const { sendsSteps } = job.policy
     try {
-      const policy = { ...job.policy, priority: 'speculative', cache } as const
-      const outcome = await this.#compile.run(executor, job, { policy, confirmsText: false, awaitTurn })
-      if (this.#sendsSteps) this.#endedAt = clock.now()
-      if (outcome.kind !== 'finished' || outcome.result === undefined) return hasNoPeer ? 'lost' : 'failed'
-      if (!this.#sendsSteps) return 'cached'
-      const { result, place } = outcome
-      const produced = { result, exitCode: 0, format: job.reader.ownFormat, readFrom: 'files' } as const
-      this.#cpuMs = result.costMs
-      if (!(await this.#compile.isValid(produced, momentOf(clock)))) return 'lost'
-      this.#answered = { produced, place }
-      run.resolve({ ...produced, place, isStored: cache !== undefined })
-      await outcome.stored
+      if (!sendsSteps && (await job.steps.remote?.prepare?.(lease.peer))) return 'failed'
+      const since = components.clock.now()
+      const running = sendsSteps
+        ? guessWithSteps(components, job, lease, signal)
+        : awaitAnswer(components, job, { lease, since, result: sendToPeer(components, job, search, lease, signal) })
+      const result = running.then((outcome) => this.#judge(job, outcome)).catch(() => TRY_AGAIN) // It was cancelled.
+      this.#begin(job, { result, since, isLookedUp: true, ...(!sendsSteps && { lease }) })
+      const judged = await result
+      if (judged.kind === 'declined') return judged.next === 'peer' ? 'lost' : 'failed'
+      const isStored = !early.hasDoubtfulText && (await early.store(search, judged))
+      if (isStored) this.#storedAs = judged.produced.alternative?.lookup?.key ?? job.action.identity?.key
       return 'ready'
     } finally {
-      run.resolve(undefined)
+      lease.release()
     }
-  }
-
-  /** Shows it among the running jobs, until it ends or its build asks for it. */
-  #list({ subject, call: { options, hello, began } }: GuessedJob, at: NonNullable<JobTimes['at']>): void {
-    const { clock, jobs } = this.#components
-    if (this.#isAsked) return
-    const progress = { at, atSince: clock.wallTime() }
-    this.#unlist?.()
-    this.#unlist = jobs.beginGuess({
-      build: options.build,
-      startedAt: began.wallTime,
-      subject,
-      cwd: hello.cwd,
-      progress,
-    })
-  }
-
-  /** Offers the request to the call that will take it over, which never sees an answer that was not judged. */
-  #sent(job: GuessedJob, attempt: Attempt, usesCache: boolean): void {
-    this.#list(job, attempt.lease.peer)
-    this.#components.totals.started += 1
-    if (this.#compile.group !== undefined) this.#components.totals.grouped += 1
-    this.#sentAt = attempt.since
-    this.#lease = attempt.lease
-    this.#judged = attempt.outcome.then((outcome) => this.#judge(outcome, usesCache)).catch(() => TRY_AGAIN) // It was cancelled.
-    this.#attempt.resolve({ ...attempt, outcome: this.#judged })
-  }
-
-  async #judge(outcome: Outcome, usesCache: boolean): Promise<Outcome> {
-    const ended = momentOf(this.#components.clock)
-    const { usage, cached } = outcome.kind === 'finished' ? {} : (outcome.answer ?? {})
-    this.#endedAt = ended.now
-    this.#cpuMs = usage === undefined || cached ? 0 : usage.userMs + usage.systemMs
-    if (outcome.kind !== 'answered') return isBusy(outcome) ? TRY_AGAIN : outcome
-    const { produced } = outcome
-    const isValid =
-      produced.readFrom === 'copies' || (await this.#compile.isValid({ ...produced, readFrom: 'files' }, ended))
-    if (!isValid) return TRY_AGAIN
-    const answered = { ...outcome, produced: { ...produced, isStored: usesCache && !this.#compile.hasDoubtfulText } }
-    this.#answered = answered
-    return answered
   }
 
   /** Runs the planned job on this machine. Resolves to whether it has a result, and never rejects. */
   async runLocally(job: GuessedJob, place: JobPlace): Promise<boolean> {
-    const { clock, totals, compileInPlace } = this.#components
-    const compile: typeof compileInPlace = (...args) => {
-      totals.started += 1
-      this.#sentAt = clock.now()
-      this.#list(job, 'here')
-      return compileInPlace(...args)
-    }
-    this.#attempt.resolve(undefined)
-    const running = guessLocally({ ...this.#components, compileInPlace: compile }, job, this.#cancelled.signal)
-    this.localRun = running.then((made) => made && { ...made, place }).catch(() => undefined) // The build compiles it then.
-    const produced = await this.localRun
+    const { clock } = this.#components
+    this.#needsPeer = false
+    const result = guessLocally(this.#components, job, this.#cancelled.signal).then(
+      (produced): Result | Declined => (produced ? { kind: 'result', produced, place } : TRY_AGAIN),
+      () => TRY_AGAIN, // The build compiles it then.
+    )
+    this.#begin(job, { result, since: clock.now() })
+    const outcome = await result
     this.#unlist?.()
     this.#endedAt = clock.now()
-    this.#answered = produced && { produced, place }
     job.call.times.localMs = this.spentMs
-    return produced !== undefined
+    if (outcome.kind === 'result') this.#noteResult(job, outcome)
+    return outcome.kind === 'result'
+  }
+
+  /** Offers a run to the call that will join it, and shows it among the running jobs until then. */
+  #begin({ steps, call }: GuessedJob, run: Run): void {
+    const { clock, jobs, totals } = this.#components
+    totals.started += 1
+    if (this.#early.group !== undefined && run.lease) totals.grouped += 1
+    this.#run = run
+    this.#started.resolve()
+    if (this.#isAsked) return
+    this.#unlist = jobs.beginGuess({
+      build: call.options.build,
+      startedAt: call.began.wallTime,
+      subject: steps.subject,
+      cwd: call.hello.cwd,
+      progress: { at: run.lease?.peer ?? 'here', atSince: clock.wallTime() },
+    })
+  }
+
+  /** What its call may see of an outcome. */
+  async #judge(job: GuessedJob, outcome: Result | Declined): Promise<Result | Declined> {
+    const ended = momentOf(this.#components.clock)
+    const { usage, cached } = outcome.answer ?? {}
+    const ofSteps = outcome.kind === 'result' ? outcome.produced.result.costMs : undefined
+    this.#endedAt = ended.now
+    this.#cpuMs = job.policy.sendsSteps ? ofSteps : usage === undefined || cached ? 0 : usage.userMs + usage.systemMs
+    if (outcome.kind === 'declined') return [...(outcome.failures?.values() ?? [])].some(isBusy) ? TRY_AGAIN : outcome
+    const { produced } = outcome
+    const isValid =
+      produced.readFrom === 'copies' || (await this.#early.isValid({ ...produced, readFrom: 'files' }, ended))
+    if (!isValid) return TRY_AGAIN
+    this.#noteResult(job, outcome)
+    return { ...outcome, isStored: job.policy.cache !== undefined && !this.#early.hasDoubtfulText }
+  }
+
+  #noteResult({ call: { began, times } }: GuessedJob, { place, produced }: Result): void {
+    const { at: _at, atSince: _since, guess: _guess, ...phases } = times
+    const totalMs = (this.#endedAt ?? began.now) - began.now
+    this.made = { place, times: { startedAt: began.wallTime, phases: { ...phases, totalMs } } }
+    this.bytes = outputBytes(produced.result)
   }
 
   /** Whether a job has exactly the same action, and would judge a peer's answer in the same way. */
@@ -294,64 +275,42 @@ export class Guess {
     )
   }
 
-  /** Its request to a peer, once that has been made. Releasing the lease cancels the compile. */
-  async attempt(): Promise<Attempt | undefined> {
+  /** Gives it the priority of a call, and resolves to its run once that has begun. */
+  async join(): Promise<Run | undefined> {
     this.#isAsked = true
     this.#asked.resolve()
     this.#unlist?.()
-    const attempt = await this.#attempt.promise
-    if (attempt === undefined || !(await this.#compile.confirmText())) return undefined
-    return { ...attempt, lease: { ...attempt.lease, release: () => this.cancel() } }
+    await this.started
+    const run = this.#run
+    if (run?.lease === undefined) return run
+    return (await this.#early.confirmText())
+      ? { ...run, lease: { ...run.lease, release: () => this.cancel() } }
+      : undefined
   }
 
-  /** Whether it has a peer's slot, or waits for one. */
-  get isRunning(): boolean {
-    return this.#needsPeer && (this.localRun === undefined || this.#sendsSteps) && !this.hasEnded
-  }
-
-  /** Whether it was made with a batch, and so earlier than a peer had room, and has not been sent yet. */
-  get waitsInBatch(): boolean {
-    return this.#isBatched && this.isRunning && this.#sentAt === undefined
-  }
-
-  get hasEnded(): boolean {
-    return this.#endedAt !== undefined
-  }
-
-  /** Undefined unless its result is in the cache. */
-  async stored(): Promise<StoredGuess | undefined> {
-    const { place, produced } = this.#answered ?? {}
-    const key = (await this.planned)?.action.identity?.key
-    if (
-      key === undefined ||
-      !this.#compile.isStored ||
-      !this.#components.cache.has?.(produced?.alternative?.lookup?.key ?? key)
-    )
-      return undefined
-    return place && { key, place, times: await this.timesFor(place), spentMs: this.spentMs }
-  }
-
-  /** When and how it ran, if a job that ended at this place has its result. */
-  async timesFor(place: JobPlace): Promise<JobTimes['guess']> {
-    const { began, times } = (await this.planned)?.call ?? {}
-    if (place !== this.#answered?.place || began === undefined) return undefined
-    const { at: _at, atSince: _since, guess: _guess, ...phases } = times ?? {}
-    return { startedAt: began.wallTime, phases: { ...phases, totalMs: (this.#endedAt ?? began.now) - began.now } }
+  /** Frees its plan and its result, if that is in the cache. Returns whether it did. */
+  leaveToCache(): boolean {
+    if (this.#storedAs === undefined || !this.#components.cache.has?.(this.#storedAs)) return false
+    this.#cpuMs = this.spentMs
+    this.cachedAs = this.#early.job?.action.identity?.key
+    this.#compile = this.#run = undefined
+    this.bytes = 0
+    return true
   }
 
   /** Safe to repeat. */
   cancel(): void {
     if (this.queuedMs > 0) this.#cpuMs ??= 0
-    if (this.#sentAt !== undefined) this.#endedAt ??= this.#components.clock.now()
+    if (this.#run !== undefined) this.#endedAt ??= this.#components.clock.now()
     this.#cancelled.abort(NOT_WANTED)
-    this.#lease?.release()
-    this.#attempt.resolve(undefined)
+    this.#run?.lease?.release()
+    this.#started.resolve()
   }
 }
 
 /** Whether this machine has to preprocess a job for a peer. */
-export function needsPreprocessing({ remote, action }: Job, peer: PeerId): boolean {
-  return remote?.actionFor(action, peer)?.inputs?.kind !== 'tree'
+export function needsPreprocessing({ steps, action }: Job, peer: PeerId): boolean {
+  return steps.remote?.actionFor(action, peer)?.inputs?.kind !== 'tree'
 }
 
 function withdrawalOf({ cacheRules, privacy }: GuessComponents, job: GuessedJob): () => void {
@@ -362,8 +321,4 @@ function withdrawalOf({ cacheRules, privacy }: GuessComponents, job: GuessedJob)
   return () => {
     for (const key of keys) cacheRules.overrule(key, undefined, typeof allowed === 'string' ? NOT_SHARED : allowed)
   }
-}
-
-function isBusy(outcome: Outcome): boolean {
-  return outcome.kind === 'declined' && [...(outcome.failures?.values() ?? [])].includes('busy')
 }

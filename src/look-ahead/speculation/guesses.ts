@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { GUESSES_MAX, GUESSES_MAX_BYTES, NEIGHBOURS, READY_GUESSES_MAX } from '../../base/limits/speculation-limits.ts'
 import type { Logger } from '../../base/log.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
-import type { Guess, GuessTotals, StoredGuess } from './guess.ts'
+import type { Guess, GuessTotals } from './guess.ts'
 import type { Listing } from './listings.ts'
 
 export interface GuessesComponents {
@@ -22,11 +22,12 @@ const ALLOWANCE = 4
 /** A guess that came to nothing is scanned again after 1, 2, 4 … calls of the build, up to this many. */
 const CHECK_MAX_CALLS = 16
 
-/** The guesses that one build has not asked for yet, by output, and how many more it may have. */
+/** The table of guesses that one build has not asked for yet, by output, and how many more it may have. */
 export class Guesses {
   readonly #components: GuessesComponents
   readonly #held = new Map<string, Held>()
-  readonly #stored = new Map<string, StoredGuess>()
+  /** Those whose results are left to the cache. They are apart, because they may be thousands and need no attention. */
+  readonly #stored = new Map<string, Guess>()
   #wrong = 0
   /** The outputs that were ever guessed as neighbours, and how many of those guesses the build has used. */
   readonly #neighbours = { guessed: new Set<string>(), used: 0 }
@@ -74,23 +75,16 @@ export class Guesses {
   }
 
   /** Records that a guess has a result. Only a few stay in memory, and the build finds the others in the cache. */
-  async ready(id: string, guess: Guess): Promise<void> {
-    const stored = await guess.stored()
+  ready(id: string, guess: Guess): void {
     const held = this.#held.get(id)
     if (held?.guess !== guess) return
     held.bytes = guess.bytes
     this.#bytes += held.bytes
     this.#ready += Math.sign(held.bytes)
-    if (stored === undefined || (this.#ready <= READY_GUESSES_MAX.count && this.#bytes <= READY_GUESSES_MAX.bytes))
-      return
+    const areTooMany = this.#ready > READY_GUESSES_MAX.count || this.#bytes > READY_GUESSES_MAX.bytes
+    if (!areTooMany || !guess.leaveToCache()) return
     this.take(id)
-    this.#stored.set(id, stored)
-  }
-
-  takeStored(id: string): StoredGuess | undefined {
-    const stored = this.#stored.get(id)
-    this.#stored.delete(id)
-    return stored
+    this.#stored.set(id, guess)
   }
 
   /** Records that a guess came to nothing, which may change when the build generates a file. */
@@ -130,7 +124,9 @@ export class Guesses {
   /** Removes a guess and returns it. */
   take(id: string): Guess | undefined {
     const held = this.#held.get(id)
-    if (held === undefined) return undefined
+    const stored = this.#stored.get(id)
+    this.#stored.delete(id)
+    if (held === undefined) return stored
     this.#held.delete(id)
     this.#ready -= Math.sign(held.bytes)
     this.#bytes -= held.bytes

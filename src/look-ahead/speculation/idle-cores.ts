@@ -1,11 +1,10 @@
-import { LOCAL_CAUSES } from '../../action/local-reason.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
-import type { JobPlace } from '../../execution/calls/job-log.ts'
-import { lookUp } from '../../execution/executors/cache-lookup.ts'
+import { findResult } from '../../execution/serving/find-result.ts'
+import { destinationsOf } from '../../execution/serving/job-destinations.ts'
 import type { Candidate } from './candidate.ts'
 import type { GuessedJob } from './early-compile.ts'
 import type { Guess, GuessComponents, GuessEnd } from './guess.ts'
-import { canUseIdleCore } from './local-guess.ts'
+import { canUseIdleCore, placeOfLocalGuess } from './local-guess.ts'
 
 export type IdleCoresComponents = GuessComponents & {
   /** The cores that neither local compiles nor other programs use. */
@@ -13,9 +12,7 @@ export type IdleCoresComponents = GuessComponents & {
   readonly usableMemoryBytes: () => number
 }
 
-const ON_IDLE_CORE: JobPlace = { at: 'local', reason: 'peers-busy', cause: LOCAL_CAUSES.idleCore }
-
-/** Runs one build's guesses on this machine, for `--all-cores`. They pass no executor, so nothing of them leaves it. */
+/** Runs one build's guesses on this machine, for `--all-cores`. Nothing of them leaves it. */
 export class IdleCores {
   readonly #components: IdleCoresComponents
   /** The guesses that are being looked up, and have no slot yet. */
@@ -47,19 +44,19 @@ export class IdleCores {
     const obstacle = await this.#obstacleTo(job, signal).catch(() => 'lost' as const) // The build has ended.
     this.#starting -= 1
     if (obstacle !== undefined) guess.cancel()
-    const end = obstacle ?? ((await guess.runLocally(job, ON_IDLE_CORE)) ? 'ready' : 'failed')
+    const end = obstacle ?? ((await guess.runLocally(job, placeOfLocalGuess('idleCore'))) ? 'ready' : 'failed')
     this.#reservedBytes -= bytes
     return end
   }
 
   async #obstacleTo(job: GuessedJob, signal: AbortSignal): Promise<GuessEnd | undefined> {
-    const { action, policy, call } = job
-    // A private call takes no guess over.
-    const isPrivate = typeof this.#components.privacy.destinationsOf(job) === 'string'
-    if (isPrivate || !canUseIdleCore(this.#components, job)) return 'failed'
-    if (!call.options.cache || action.identity === undefined || policy.cache === undefined) return undefined
-    const cache = { ...policy.cache, lookup: 'local', sharing: NOT_SHARED } as const
-    const found = await lookUp(this.#components, { ...job, policy: { ...policy, cache } }, action.identity, signal, {})
+    const { identity } = job.action
+    const to = destinationsOf(this.#components, job)
+    // A private call joins no guess.
+    if (to.whyPrivate !== undefined || !canUseIdleCore(this.#components, job)) return 'failed'
+    if (identity === undefined || job.policy.cache === undefined) return undefined
+    const here = { ...to, lookup: 'local', sharing: NOT_SHARED } as const
+    const found = await findResult(this.#components, job, here, identity, signal, {})
     if (found.kind !== 'hit') return undefined
     found.result.stored?.release()
     return 'cached'

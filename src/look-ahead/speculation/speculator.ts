@@ -3,15 +3,18 @@ import { RunningTasks } from '../../base/async/running-tasks.ts'
 import { untilAborted } from '../../base/async/until-aborted.ts'
 import { AgingMap } from '../../base/collections/aging-map.ts'
 import { GUESSED_BUILDS_MAX } from '../../base/limits/speculation-limits.ts'
-import type { Executor, Job, Outcome } from '../../contract/action.ts'
-import type { CallFiles, Planned } from '../../contract/tool.ts'
+import type { Finished, Run } from '../../contract/action.ts'
+import type { CallFiles, CallJob } from '../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../execution/calls/call.ts'
-import { placementOf } from '../../execution/executors/retrying-executor.ts'
+import type { JobDestinations } from '../../execution/serving/job-destinations.ts'
+import { placementOf } from '../../execution/serving/placement.ts'
+import type { LookAhead, LookedAheadCall } from '../../execution/serving/serve.ts'
 import type { Dispatcher } from '../../scheduler/placing/dispatcher.ts'
 import type { SpawnerConnection } from './build-spawner.ts'
 import { BuildSpeculation, type BuildSpeculationComponents } from './build-speculation.ts'
 import { usesPeers } from './early-compile.ts'
 import type { Guess, GuessTotals } from './guess.ts'
+import { releaseInputs } from './guess-privacy.ts'
 import type { ObservedCommand } from './listings.ts'
 import type { LookAheadFinding } from './look-ahead-finding.ts'
 
@@ -20,10 +23,10 @@ export type SpeculatorComponents = Omit<BuildSpeculationComponents, 'tasks' | 't
 }
 
 /**
- * Looks ahead of the builds on this machine. A job with exactly the same action as a guess takes that over as its own
- * first attempt, so that errors, lost peers and slow peers are handled as always.
+ * Looks ahead of the builds on this machine. A job with exactly the same action as a guess joins its run as its
+ * own first attempt, so that errors, lost peers and slow peers are handled as always.
  */
-export class Speculator implements Executor {
+export class Speculator implements LookAhead {
   readonly totals: GuessTotals = { started: 0, grouped: 0, used: 0, usedMs: 0, unusedMs: 0 }
   readonly #components: SpeculatorComponents & BuildSpeculationComponents
   /** By build ID, the oldest first. */
@@ -73,7 +76,6 @@ export class Speculator implements Executor {
   noteRepeated(call: Call, files: CallFiles): void {
     const build = this.#builds.get(call.options.build ?? '')
     const { guess, end } = build?.begins({ call }, files) ?? {}
-    guess?.cancel()
     end?.({ kind: 'finished', place: { at: 'cache', name: 'local' }, exitCode: 0 })
     if (guess !== undefined) build?.guesses.discard(guess)
   }
@@ -84,60 +86,56 @@ export class Speculator implements Executor {
     await this.#components.tasks.ended()
   }
 
-  async execute(job: Job & Pick<Planned, 'invocation' | 'series'>, signal: AbortSignal): Promise<Outcome> {
-    const { executor, previousActions } = this.#components
-    const { call, policy } = job
-    const files = job.invocation ?? job.series
+  begin(job: CallJob, to: JobDestinations): LookedAheadCall | undefined {
+    const { call, action, policy, steps } = job
+    const files = steps.invocation ?? steps.series
     const { build: id = '', remote, peer, cache } = call.options
+    const isShareable = to.whyPrivate === undefined
+    if (isShareable) releaseInputs(this.#components, job)
     // Part of this build is private, and nothing tells which.
     if (!remote) this.buildEnded(id)
     const build = this.#builds.get(id)
-    if (build === undefined || files === undefined) return executor.execute(job, signal)
-    const { id: output, guess, stored, end } = build.begins(job, files)
-    const isEligible = usesPeers(job) && policy.cache !== undefined && !peer && !hasOtherView(this.#components, call)
-    const missed = () => isEligible && build.missed(job, files)
-    const { key, step, description } = job.action.identity ?? {}
-    const isStored = stored !== undefined && stored.key === key
-    const onShareable = () => {
-      job.onShareable?.()
-      if (!cache || isStored) missed()
-    }
-    let outcome: Outcome | undefined
-    try {
-      const taken = guess && isEligible ? await untilAborted(this.#takeOver(build, guess, job), signal) : undefined
-      if (taken === undefined) guess?.cancel()
-      const learnFromMiss = () => {
-        if (taken === undefined) job.onMiss?.()
-        missed()
-      }
-      const hooks = { onShareable, onMiss: learnFromMiss, remote: remotePlanIn(job, build) }
-      const miss = isStored && step && description ? previousActions.explainMiss(step, description) : undefined
-      outcome = await executor.execute({ ...job, ...hooks, ...taken }, signal)
-      // The cache only held it for this build, so it is reported as the compile that it was.
-      if (isStored && outcome.kind === 'finished' && outcome.lookup?.found && outcome.place.at === 'cache')
-        outcome = { ...outcome, place: stored.place, lookup: { ...outcome.lookup, found: false }, miss }
-      return outcome
-    } finally {
-      end(outcome)
-      const place = outcome?.kind === 'finished' ? outcome.place : undefined
-      const times = place && (place === stored?.place ? stored.times : await guess?.timesFor(place))
-      const spentMs = Math.round((guess ?? stored)?.spentMs ?? 0)
-      if (times !== undefined) {
-        call.times.guess = times
+    if (build === undefined || files === undefined) return undefined
+    const { id: output, guess, end } = build.begins(job, files)
+    const isEligible = isShareable && usesPeers(job) && policy.cache && !peer && !hasOtherView(this.#components, call)
+    const missed = () => void (isEligible && build.missed(job, files))
+    // The cache only holds such a result for this build, so it is reported as the compile that it was.
+    const { key, step, description } = action.identity ?? {}
+    const isCached = key !== undefined && guess?.cachedAs === key
+    const miss =
+      isCached && step && description ? this.#components.previousActions.explainMiss(step, description) : undefined
+    let reported: Finished | undefined
+    return {
+      among: (placed) => build.beside(placed),
+      missed,
+      join: async (signal) => {
+        const mayJoin = guess !== undefined && guess.cachedAs === undefined && isEligible
+        const run = mayJoin ? await untilAborted(this.#join(build, guess, job), signal) : undefined
+        if (run === undefined) guess?.cancel()
+        if (!cache || isCached) missed()
+        return run
+      },
+      reported(finished) {
+        const { lookup, place } = finished
+        const made = isCached && lookup?.found && place.at === 'cache' ? guess?.made : undefined
+        reported =
+          made && lookup ? { ...finished, place: made.place, lookup: { ...lookup, found: false }, miss } : finished
+        return reported
+      },
+      end: () => {
+        end(reported)
+        if (guess === undefined) return
+        if (reported === undefined || reported.place !== guess.made?.place) return build.guesses.discard(guess)
+        call.times.guess = guess.made.times
         build.guesses.wasUsed(output)
         this.totals.used += 1
-        this.totals.usedMs += spentMs
-      } else if (guess !== undefined) build.guesses.discard(guess)
-      else this.totals.unusedMs += spentMs
+        this.totals.usedMs += Math.round(guess.spentMs)
+      },
     }
   }
 
-  /** The attempt of a guess, if that is the job's very action and worth waiting for. */
-  async #takeOver(
-    build: BuildSpeculation,
-    guess: Guess,
-    job: Job,
-  ): Promise<Pick<Job, 'lease' | 'started' | 'startedLocally'> | undefined> {
+  /** The run of a guess, if that is the job's very action and worth waiting for. */
+  async #join(build: BuildSpeculation, guess: Guess, job: CallJob): Promise<Run | undefined> {
     if (!(await guess.isFor(job))) {
       if (!isDeepStrictEqual(guess.hello.args, job.call.hello.args)) build.guesses.wasWrong()
       else if (guess.spentMs > 0) build.guesses.doubtAll()
@@ -146,14 +144,8 @@ export class Speculator implements Executor {
     const { dispatcher } = this.#components
     const placement = () => placementOf(this.#components, job)
     if (guess.waitsInBatch && dispatcher.look(placement()).to === 'local') return undefined
-    const started = await guess.attempt()
-    if (started === undefined) return guess.localRun && { startedLocally: guess.localRun }
-    const isAtPeer = !guess.hasEnded
-    return isAtPeer && dispatcher.wouldOvertake(placement(), started) ? undefined : { started, lease: started.lease }
+    const run = await guess.join()
+    if (run?.lease === undefined || guess.hasEnded) return run
+    return dispatcher.wouldOvertake(placement(), { lease: run.lease, since: run.since }) ? undefined : run
   }
-}
-
-/** Places a job that competes with its build's guesses. */
-function remotePlanIn({ remote }: Job, build: BuildSpeculation): Job['remote'] {
-  return remote && { ...remote, placement: (given, tried) => build.beside(remote.placement?.(given, tried) ?? given) }
 }

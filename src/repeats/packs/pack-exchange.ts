@@ -9,7 +9,7 @@ import type { MeshPacks } from '../../cache/mesh/mesh-packs.ts'
 import type { ResultRules } from '../../cache/result-rules.ts'
 import type { Sharing, Storage } from '../../cache/sharing.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
-import { LookupThrottle } from '../../execution/executors/lookup-throttle.ts'
+import { LookupThrottle } from '../../execution/serving/lookup-throttle.ts'
 import { SHIPPED_PARTS_MIN } from './pack.ts'
 import type { ShippedPacks } from './shipped-packs.ts'
 

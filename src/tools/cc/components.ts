@@ -1,6 +1,6 @@
 import type { Sha256Hex } from '../../base/data/digest.ts'
-import type { LookupThrottle } from '../../execution/executors/lookup-throttle.ts'
 import type { ToolComponents } from '../../execution/planning/components.ts'
+import type { LookupThrottle } from '../../execution/serving/lookup-throttle.ts'
 import type { Queries } from '../../toolchain/queries.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
 import type { Tolerance } from './calls/invocation.ts'

@@ -153,9 +153,9 @@ async function scan(components: TidyComponents, call: Call): Promise<Scanned | L
 function remotePlan(components: TidyComponents, toolchain: Toolchain, tree: PackedTree): RemotePlan {
   const { toolchainsInUse, treePacker, peers } = components
   return {
-    placement(job) {
+    constraints() {
       toolchainsInUse?.note(toolchain)
-      return { ...job, only: new Set(peers().flatMap(({ id }) => (treePacker.mayGoTo(id, toolchain) ? id : []))) }
+      return { only: new Set(peers().flatMap(({ id }) => (treePacker.mayGoTo(id, toolchain) ? id : []))) }
     },
     prepare: async () => (tree.distributable ? undefined : 'tells-time'),
     actionFor: (action) => action,

@@ -33,9 +33,9 @@ export class RemoteCrate {
   }
 
   readonly plan: RemotePlan = {
-    placement: (job) => {
+    constraints: () => {
       this.#components.toolchainsInUse?.note(this.#crate.toolchain)
-      return job
+      return {}
     },
     prepare: () => (this.#preparing ??= this.#pack()),
     actionFor: (action) => {

@@ -1,4 +1,4 @@
-import type { RunInNode } from '../../../src/execution/executors/run-in-node.ts'
+import type { RunInNode } from '../../../src/execution/serving/run-in-node.ts'
 
 /** The text that it makes of a source. */
 export const textOf = (source: string) => Buffer.from(`# 1 "${source}"\n`)

@@ -3,7 +3,6 @@ import { type AgentComponents, serveLauncher } from '../../../src/agent/agent.ts
 import { Slots } from '../../../src/base/async/slots.ts'
 import { sha256 } from '../../../src/base/data/digest.ts'
 import { NO_PATHS, pathsIn } from '../../../src/cache/inputs/input-paths.ts'
-import { createExecutor } from '../../../src/execution/executors/executors.ts'
 import { Speculator } from '../../../src/look-ahead/speculation/speculator.ts'
 import { MachineLoad } from '../../../src/node/machine/machine-load.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
@@ -182,7 +181,6 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
       }
       return { result, exitCode: 0, format: undefined, readFrom: 'files', inputList: Buffer.from('x: common.h') }
     },
-    executor: createExecutor(agent),
     loadInterest: { during: (work) => work() },
   })
   speculator.buildBegins('1', { words: ['make'], cwd: FOLDER })
@@ -193,7 +191,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
     const launcher = new FakeLauncher(argsOf(recipe), ['HG_BUILD=1', 'HG_QUIET=1'])
     launcher.run = ({ argv, signal }) => runCompiler(argv, signal)
     launcher.become = async (argv) => void (await runCompiler(argv))
-    await serveLauncher({ ...agent, executor: speculator }, launcher)
+    await serveLauncher({ ...agent, lookAhead: speculator }, launcher)
   }
   await finish(clock, make(build, jobs, run))
   const ms = clock.now()

@@ -11,13 +11,13 @@ import { PreviousActions } from '../../../src/cache/previous-actions.ts'
 import { QuietTimes } from '../../../src/cache/store/quiet-times.ts'
 import { JobLog, type JobRecord } from '../../../src/execution/calls/job-log.ts'
 import type { ChildRequest, ChildResult } from '../../../src/execution/calls/launcher-connection.ts'
-import { createExecutor } from '../../../src/execution/executors/executors.ts'
-import { InnerCalls } from '../../../src/execution/executors/inner-calls.ts'
-import { LookupThrottle } from '../../../src/execution/executors/lookup-throttle.ts'
-import { PendingOutputs } from '../../../src/execution/executors/pending-outputs.ts'
 import { Privacy } from '../../../src/execution/privacy/privacy.ts'
 import { RemoteError, type RemoteResult } from '../../../src/execution/remote/remote-result.ts'
+import { InnerCalls } from '../../../src/execution/serving/inner-calls.ts'
+import { LookupThrottle } from '../../../src/execution/serving/lookup-throttle.ts'
+import { PendingOutputs } from '../../../src/execution/serving/pending-outputs.ts'
 import { PathTable } from '../../../src/inputs/path-table.ts'
+import type { GuessPrivacyComponents } from '../../../src/look-ahead/speculation/guess-privacy.ts'
 import type { WorkerRefusal } from '../../../src/protocols/compile.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
 import { JobCosts, JobMemory } from '../../../src/scheduler/placing/job-costs.ts'
@@ -127,7 +127,7 @@ export function agentBench({
   const leases: PeerId[] = []
   const compileLookups = new LookupThrottle()
   for (let vain = 0; unlucky && vain < 10; vain += 1) compileLookups.note(false)
-  const components: AgentComponents & CcClientComponents = {
+  const components: AgentComponents & CcClientComponents & GuessPrivacyComponents = {
     reasonText,
     namedPaths,
     treeRefused: (peer) => refusedTrees.add(peer),
@@ -219,7 +219,7 @@ export function agentBench({
     quiet: new QuietTimes({ clock }),
     buildObserver: NO_BUILD_OBSERVER,
     describe: CC.describe,
-    executor: { execute: (job, signal) => createExecutor(components).execute(job, signal) },
+    sources: { isAnyPrivate: () => false, noteGuess: () => undefined, noteShared: () => undefined },
   }
   /** Serves one launcher to its end. */
   const serve = async (launcher: FakeLauncher) => {

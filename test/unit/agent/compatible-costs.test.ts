@@ -34,10 +34,10 @@ test('the cost of preprocessing is learned from CPU time, and not from how long 
   const launcher = new FakeLauncher(COMPILE, [], () => PREPROCESSED)
 
   const guess = await planGuess(components, launcher.hello, { cancelled: new AbortController().signal })
-  await guess?.remote?.prepare?.(PI)
-  const action = guess?.remote?.actionFor(guess.action, PI)
+  await guess?.steps.remote?.prepare?.(PI)
+  const action = guess?.steps.remote?.actionFor(guess.action, PI)
   assert.ok(action?.alternative)
-  assert.equal(typeof (await guess?.remote?.accept(ANSWER, action, PI)), 'object')
+  assert.equal(typeof (await guess?.steps.remote?.accept(ANSWER, action, PI)), 'object')
   assert.equal(ledger.clientMs(`${REQUEST.toolchain} c`), 0)
 
   await serve(launcher)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { watchOutputs } from '../../../src/execution/executors/pending-outputs.ts'
+import { watchOutputs } from '../../../src/execution/serving/pending-outputs.ts'
 import { MemoryFiles } from '../base/memory-files.ts'
 
 const CWD = '/build'

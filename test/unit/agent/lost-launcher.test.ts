@@ -6,8 +6,8 @@ import { setImmediate } from 'node:timers/promises'
 import { serveLauncher } from '../../../src/agent/agent.ts'
 import { SocketLauncher } from '../../../src/agent/socket-launcher.ts'
 import { LAUNCHER_SILENCE_MS } from '../../../src/base/limits/limits.ts'
-import type { Executor } from '../../../src/contract/action.ts'
 import { slotFor } from '../../../src/execution/calls/suspension.ts'
+import type { LookAhead } from '../../../src/execution/serving/serve.ts'
 import { SimClock } from '../../sim/clock.ts'
 import { agentBench, COMPILE } from './agent-rig.ts'
 import { FakeLauncher } from './fake-launcher.ts'
@@ -37,12 +37,17 @@ for (const [args, parts] of [
   test(`a stuck job ends and frees its slots when its launcher goes away: ${args.join(' ')}`, async () => {
     const { components, jobs, localSlots, ended } = agentBench()
     const { launcher } = connection(args)
-    const executor: Executor = {
-      execute: ({ call }) =>
-        slotFor(call.launcher ?? assert.fail(), localSlots).then(() => new Promise(() => undefined)),
+    const lookAhead: LookAhead = {
+      begin: ({ call }) => ({
+        join: () => slotFor(call.launcher, localSlots).then(() => new Promise(() => undefined)),
+        among: (job) => job,
+        missed: () => undefined,
+        reported: (finished) => finished,
+        end: () => undefined,
+      }),
     }
     const files = { ...components.files, exists: () => true }
-    const replaced = { ...components, executor, files }
+    const replaced = { ...components, lookAhead, files }
     const served = serveLauncher(replaced, launcher)
     await setImmediate()
     assert.equal(localSlots.used, parts)

@@ -4,7 +4,7 @@ import { systemClock } from '../../../src/base/clock.ts'
 import { MeasuredClocks } from '../../../src/base/files/measured-clocks.ts'
 import { InputCheck } from '../../../src/cache/inputs/input-check.ts'
 import { pathsIn } from '../../../src/cache/inputs/input-paths.ts'
-import { watchOutputs } from '../../../src/execution/executors/pending-outputs.ts'
+import { watchOutputs } from '../../../src/execution/serving/pending-outputs.ts'
 import { MemoryFiles } from './memory-files.ts'
 
 const HOUR_MS = 3_600_000

@@ -1,5 +1,5 @@
 import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
-import type { RunInNode, RunInNodeInit } from '../../../execution/executors/run-in-node.ts'
+import type { RunInNode, RunInNodeInit } from '../../../execution/serving/run-in-node.ts'
 import type { CompileInvocation, DependencyOutput } from '../calls/invocation.ts'
 import { clangCommands } from '../toolchain/driver-commands.ts'
 

@@ -1,5 +1,5 @@
 import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
-import type { RunInNode } from '../../../execution/executors/run-in-node.ts'
+import type { RunInNode } from '../../../execution/serving/run-in-node.ts'
 import { dependencyFile, escapedNames } from './dependency-file.ts'
 import { hasUnmatchedPop, switchesPreprocessorWarnings } from './diagnostic-pragmas.ts'
 import { FileNames } from './file-names.ts'

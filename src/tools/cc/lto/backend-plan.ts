@@ -111,7 +111,7 @@ export async function planBackend(
     policy: { where: 'any', priority: 'build', retries: true, hedges: true, cache: { lookup: 'mesh', store: 'now' } },
     reader: VERBATIM_READER, // If a backend prints anything, the link runs again without a distributor.
     remote: {
-      placement: (job) => ({ ...job, only: new Set(backendPeers(components, toolchain).map(({ id }) => id)) }),
+      constraints: () => ({ only: new Set(backendPeers(components, toolchain).map(({ id }) => id)) }),
       actionFor: (action) => action,
       accept({ exitCode, outputs, stdout, stderr }) {
         if (exitCode !== 0) return 'remote-failed'

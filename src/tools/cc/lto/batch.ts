@@ -127,11 +127,11 @@ export class Batch {
   #withBacklog({ bytes }: BatchJob, planned: Planned | Untouched): Planned | Untouched {
     if (planned.kind !== 'action' || planned.remote === undefined) return planned
     const { remote } = planned
-    const placement: RemotePlan['placement'] = (job, tried) => ({
-      ...(remote.placement?.(job, tried) ?? job),
-      backlogMs: () => (job.costMs * this.#backlogBytes) / Math.max(1, bytes),
+    const constraints: RemotePlan['constraints'] = (costMs, tried) => ({
+      ...remote.constraints?.(costMs, tried),
+      backlogMs: () => (costMs * this.#backlogBytes) / Math.max(1, bytes),
     })
-    return { ...planned, remote: { ...remote, placement } }
+    return { ...planned, remote: { ...remote, constraints } }
   }
 
   /** Never rejects. */

@@ -113,7 +113,7 @@ export async function planPartition(
 function remotePlan(components: LtoComponents, { toolchain, input }: PartitionInit): RemotePlan {
   let inputs: TextShipment | undefined
   return {
-    placement: (job) => ({ ...job, only: ablePeers(components, toolchain) }),
+    constraints: () => ({ only: ablePeers(components, toolchain) }),
     async prepare(peer) {
       if (peer !== undefined) inputs ??= await textShipment(PORTABLE_FILES.input, await readFile(input))
       return undefined

@@ -4,8 +4,8 @@ import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { isProcessPath } from '../../../base/paths/process-path.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { Accepted, DiagnosticsReader, RemotePlan } from '../../../contract/action.ts'
-import { REFUSAL_REMEMBERED_MS } from '../../../execution/executors/peer-refusals.ts'
 import type { RemoteResult } from '../../../execution/remote/remote-result.ts'
+import { REFUSAL_REMEMBERED_MS } from '../../../execution/serving/peer-refusals.ts'
 import { parseLog } from '../../../observer/observer-log.ts'
 import { OBSERVER_LOG } from '../../../protocols/compile.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
@@ -147,9 +147,9 @@ function remotePlan(
     clock.now() >= (shown.pausedUntil.get(peer) ?? Number.NEGATIVE_INFINITY)
   let prepared: Prepared | undefined
   return {
-    placement(job) {
+    constraints() {
       const refusedBy = new Set(peers().flatMap(({ id }) => (isAble(id) ? [] : id)))
-      return { ...job, refusedBy, ...(only && { only: new Set([only]), remoteOnly: true }) }
+      return { refusedBy, ...(only && { only: new Set([only]), remoteOnly: true }) }
     },
 
     async prepare() {

@@ -8,7 +8,6 @@ import type { RemoteResult } from '../../../execution/remote/remote-result.ts'
 import { waitUnnoted } from '../../../inputs/dependencies.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
-import type { DispatchJob } from '../../../scheduler/placing/dispatcher.ts'
 import { hashesSourcePath, symbolNames } from '../../../toolchain/formats/object-formats.ts'
 import type { Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
 import { isAppleTarget } from '../calls/call-target.ts'
@@ -153,7 +152,7 @@ function compatibleRemote(
   }
 
   return {
-    placement(job, tried): DispatchJob {
+    constraints(costMs, tried) {
       const costs =
         isForced || isTrial
           ? { clientMs: 0, slackMs: Number.POSITIVE_INFINITY }
@@ -163,7 +162,7 @@ function compatibleRemote(
               slackMs: ledger.slackMs(call.options.build),
             }
       const compatible = { toolchains: usable().map(({ toolchain }) => toolchain), ...costs }
-      return { ...(exact.placement?.(job, tried) ?? job), compatible, prefersPeer: isTrial }
+      return { ...exact.constraints?.(costMs, tried), compatible, prefersPeer: isTrial }
     },
 
     async prepare(peer) {

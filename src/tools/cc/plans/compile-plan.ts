@@ -200,9 +200,9 @@ function remotePlan(
   let text: Preprocessed | LocalReason | undefined
 
   return {
-    placement(placed) {
+    constraints() {
       components.toolchainsInUse?.note(toolchain, programsFor(invocation))
-      return only === undefined ? placed : { ...placed, only: new Set([only]), remoteOnly: true }
+      return only === undefined ? {} : { only: new Set([only]), remoteOnly: true }
     },
 
     async prepare(peer) {
@@ -286,8 +286,8 @@ function onlyWhereAble(
   const unable = () => peers().flatMap(({ id, announcement }) => (isAble(announcement) ? [] : id))
   return {
     ...remote,
-    placement(job, tried) {
-      const placed = remote.placement?.(job, tried) ?? job
+    constraints(costMs, tried) {
+      const placed = remote.constraints?.(costMs, tried) ?? {}
       const ids = unable()
       return ids.length === 0 ? placed : { ...placed, refusedBy: new Set([...ids, ...(placed.refusedBy ?? [])]) }
     },

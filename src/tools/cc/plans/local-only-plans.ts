@@ -215,10 +215,10 @@ function remoteList(
   if (!tree.distributable || tree.shipment.tree.files.some(({ path }) => isOfMachine(path))) return undefined
   const files = tree.request.outputs.filter((name) => name !== STDOUT_NAME)
   return {
-    placement: (job) => {
+    constraints: (costMs) => {
       toolchainsInUse?.note(toolchain, programsFor(invocation))
       const able = peers().filter(({ id }) => treePacker.mayGoTo(id, toolchain))
-      return { ...job, costMs: LIST_COST_SHARE * job.costMs, brief: !isScan, only: new Set(able.map(({ id }) => id)) }
+      return { costMs: LIST_COST_SHARE * costMs, brief: !isScan, only: new Set(able.map(({ id }) => id)) }
     },
     actionFor: (action) => ({
       ...action,

@@ -82,9 +82,9 @@ function plan(components: CcComponents, call: Call): Planned {
     policy: { where: 'remote', priority: 'build', retries: true },
     reader: AS_PRINTED,
     remote: {
-      placement(job, tried) {
+      constraints(_costMs, tried) {
         const { makers, toolchain } = choose(peers(tried)) ?? { ...first, makers: [] }
-        return { ...job, toolchain: toolchain.id, only: new Set(makers.map(({ id }) => id)) }
+        return { toolchain: toolchain.id, only: new Set(makers.map(({ id }) => id)) }
       },
       actionFor(action, peer) {
         const known = peers().find(({ id }) => id === peer)
@@ -207,10 +207,11 @@ function notBuilt({ nameOf }: CcComponents, { name }: Target, declined?: Decline
       `the machines for ${name} have stopped answering`,
       'see `hybridgrid peers` and `hybridgrid doctor`',
     )
-  const isCompilerMissing = [...(declined?.failures?.values() ?? [])].every((why) => why === 'toolchain-missing')
-  const failures = [...(declined?.failures ?? [])].map(
-    ([peer, why]) => `${nameOf(peer)} ${REFUSALS.get(why) ?? `did not answer as expected (${why})`}`,
-  )
+  const isCompilerMissing = [...(declined?.failures?.values() ?? [])].every(({ code }) => code === 'toolchain-missing')
+  const failures = [...(declined?.failures ?? [])].map(([peer, fault]) => {
+    const why = fault.code === 'lost' ? fault.message : fault.code
+    return `${nameOf(peer)} ${REFUSALS.get(why) ?? `did not answer as expected (${why})`}`
+  })
   return new ImpossibleError(
     `no machine of the mesh can build this for ${name}${failures.length > 0 ? `: ${failures.join('; ')}` : ''}`,
     isCompilerMissing

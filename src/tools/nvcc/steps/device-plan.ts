@@ -97,7 +97,7 @@ export function planDeviceStep(
     caching: cachingPlan(components, step, { files: stamped.sources, probed: parts }, whole.began),
     reader: readerOf(call),
     remote: {
-      placement: (job) => ({ ...job, only: peersWithToolkit(components, toolchain) }),
+      constraints: () => ({ only: peersWithToolkit(components, toolchain) }),
       actionFor: (action) => action,
       accept({ exitCode, outputs: written, stdout, stderr }) {
         if (exitCode !== 0 || !outputs.every((path) => written.has(path))) return 'remote-failed'

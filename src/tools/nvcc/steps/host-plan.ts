@@ -1,6 +1,6 @@
 import type { Planned } from '../../../contract/tool.ts'
 import type { Call } from '../../../execution/calls/call.ts'
-import { PendingOutputs } from '../../../execution/executors/pending-outputs.ts'
+import { PendingOutputs } from '../../../execution/serving/pending-outputs.ts'
 import type { CcComponents } from '../../cc/components.ts'
 import { compilerTool } from '../../cc/plans/compiler-tool.ts'
 import type { Refusal } from '../nvcc-command.ts'
@@ -35,8 +35,8 @@ export async function planHostStep(components: CcComponents, call: Call, subject
     reader,
     remote: {
       ...remote,
-      placement: (job, tried) => {
-        const placed = remote.placement?.(job, tried) ?? job
+      constraints: (costMs, tried) => {
+        const placed = remote.constraints?.(costMs, tried) ?? {}
         const able = takingTrees().filter(({ id }) => placed.only?.has(id) ?? true)
         return { ...placed, only: new Set(able.map(({ id }) => id)) }
       },

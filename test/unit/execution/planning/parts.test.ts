@@ -6,7 +6,7 @@ import type { LauncherConnection } from '../../../../src/execution/calls/launche
 import { splitInto } from '../../../../src/execution/planning/parts.ts'
 import { FakeLauncher } from '../../agent/fake-launcher.ts'
 
-/** Splits a call into the parts a, b and c, two at a time. `runPart` takes the place of the executors. */
+/** Splits a call into the parts a, b and c, two at a time. `runPart` takes the place of `serve`. */
 function splitCall(runPart: (name: string, launcher: LauncherConnection) => Promise<unknown>) {
   const real = new FakeLauncher(['a', 'b', 'c'])
   const started: string[] = []

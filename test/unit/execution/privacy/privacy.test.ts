@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { preprocessedFiles } from '../../../../src/action/line-markers.ts'
 import { systemClock } from '../../../../src/base/clock.ts'
-import { momentOf } from '../../../../src/cache/cacheable.ts'
 import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
 import { callOf } from '../../../../src/execution/calls/call.ts'
 import type { CalledWith } from '../../../../src/execution/calls/job-log.ts'
@@ -10,8 +9,11 @@ import { MARKER_NAME, misspeltMarkers, resemblesMarker } from '../../../../src/e
 import { listedMarkerFiles } from '../../../../src/execution/privacy/marker-search.ts'
 import { Privacy } from '../../../../src/execution/privacy/privacy.ts'
 import { PathTable } from '../../../../src/inputs/path-table.ts'
-import { compilerTool } from '../../../../src/tools/cc/plans/compiler-tool.ts'
-import { agentBench, COMPILE, compiled, preprocessed } from '../../agent/agent-rig.ts'
+import { createCompileAhead } from '../../../../src/look-ahead/ahead/compile-ahead.ts'
+import type { PastCompile } from '../../../../src/look-ahead/ahead/past-compile.ts'
+import { planGuess } from '../../../../src/look-ahead/speculation/early-compile.ts'
+import { destinationsOfGuess } from '../../../../src/look-ahead/speculation/guess-privacy.ts'
+import { agentBench, COMPILE, compiled, PI, preprocessed } from '../../agent/agent-rig.ts'
 import { FakeLauncher } from '../../agent/fake-launcher.ts'
 import { MemoryFiles } from '../../base/memory-files.ts'
 import { aheadBench, endedCompile, PROJECT } from '../../look-ahead/ahead/ahead-rig.ts'
@@ -106,17 +108,20 @@ test('preprocessed source that includes a marked header is not sent', POSIX, asy
   assert.equal(called[0]?.isPrivate, true)
 })
 
-for (const priority of ['speculative', 'idle'] as const) {
-  test(`a compile of ${priority} priority that reads a marked header is declined`, POSIX, async () => {
-    const { components } = markedBench({ tree: TREE })
-    const call = callOf(new FakeLauncher(COMPILE).hello, momentOf(systemClock))
-    const planned = await compilerTool(components).plan(call)
-    assert(planned.kind === 'action')
-    const job = { ...planned, call, policy: { where: 'remote', priority } } as const
-    const outcome = await components.executor.execute(job, new AbortController().signal)
-    assert.deepEqual(outcome, { kind: 'declined', reason: 'local-only' })
-  })
-}
+test('a guess that reads a marked header has no destination', POSIX, async () => {
+  const { components } = markedBench({ tree: TREE })
+  const job = await planGuess(components, new FakeLauncher(COMPILE).hello, { cancelled: new AbortController().signal })
+  assert.equal(destinationsOfGuess(components, job ?? assert.fail()), undefined)
+})
+
+test('nor does a compile on save reach its peer', POSIX, async () => {
+  const { components } = markedBench({ tree: TREE })
+  const lease = { to: 'peer', peer: PI, expectedMs: 100, release: () => undefined } as const
+  const compile = createCompileAhead({ ...components, realPath: (path) => path })
+  const pastCompile = { source: 'main.c', hello: new FakeLauncher(COMPILE).hello } as unknown as PastCompile
+  const end = await compile(pastCompile, lease, new AbortController().signal, () => assert.fail('it was sent'))
+  assert.deepEqual(end, { kind: 'nothing', costMs: 0, again: false })
+})
 
 test('line markers give back any name, however the compiler escapes it', () => {
   const bytes = Array.from({ length: 126 }, (_, at) => String.fromCharCode(at + 1))

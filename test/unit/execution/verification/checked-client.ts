@@ -4,7 +4,6 @@ import { sha256 } from '../../../../src/base/data/digest.ts'
 import type { Random } from '../../../../src/base/random.ts'
 import { pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
-import { createExecutor } from '../../../../src/execution/executors/executors.ts'
 import type { CheckComponents } from '../../../../src/execution/verification/check-sample.ts'
 import { createVerification, type Verification } from '../../../../src/execution/verification/verification.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
@@ -41,7 +40,7 @@ export interface CheckedClientInit {
   readonly unlike?: readonly PeerId[]
 }
 
-/** The real tools, executors and verification of a client, over a simulated node's cache and over simulated compilers. */
+/** The real tools, `serve` and verification of a client, over a simulated node's cache and over simulated compilers. */
 export class CheckedClient {
   readonly components: AgentComponents
   readonly verification: Verification
@@ -90,7 +89,10 @@ export class CheckedClient {
         return compiled({ outputs: new Map([[output, object]]), usage })
       }) satisfies AgentComponents['compileOn'],
     }
-    const compileInBackground: CheckComponents['compileInBackground'] = async ({ action, reader }, signal) => {
+    const compileInBackground: CheckComponents['compileInBackground'] = async (
+      { action, steps: { reader } },
+      signal,
+    ) => {
       if (init.localWaitMs !== undefined) await clock.sleep(init.localWaitMs, signal)
       const {
         args,
@@ -123,7 +125,7 @@ export class CheckedClient {
       },
       { sampling: init.sampling ?? true },
     )
-    this.components = { ...client, executor: createExecutor(client, this.verification) }
+    this.components = { ...client, checks: this.verification }
   }
 
   /** Serves a build's call that compiles `source`. */

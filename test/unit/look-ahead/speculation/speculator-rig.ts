@@ -2,7 +2,6 @@ import assert from 'node:assert/strict'
 import { type AgentComponents, serveLauncher } from '../../../../src/agent/agent.ts'
 import { sha256 } from '../../../../src/base/data/digest.ts'
 import { NO_PATHS, pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
-import { createExecutor } from '../../../../src/execution/executors/executors.ts'
 import type { EarlierBuilds } from '../../../../src/look-ahead/speculation/earlier-compiles.ts'
 import { Speculator } from '../../../../src/look-ahead/speculation/speculator.ts'
 import { Dispatcher } from '../../../../src/scheduler/placing/dispatcher.ts'
@@ -133,7 +132,6 @@ export function project({
   const speculator = new Speculator({
     ...{ ...agent, buildFiles, earlierBuilds, cores: 1, freeCores: () => 0, usableMemoryBytes: () => 0 },
     compileInPlace: () => assert.fail('a serial build gets no local guess'),
-    executor: createExecutor(agent),
     loadInterest: { during: (work) => work() },
   })
   speculator.buildBegins('1', { words: command, cwd: FOLDER })
@@ -152,7 +150,7 @@ export function project({
     )
     recorder?.watch(launcher, `${stem}.o`)
     const before = ended.length
-    void serveLauncher({ ...agent, executor: speculator }, launcher)
+    void serveLauncher({ ...agent, lookAhead: speculator }, launcher)
     assert.ok(await clock.runUntil(() => ended.length > before, 60_000))
     return launcher.verbs.find((verb) => verb.startsWith('write'))?.replace(/^write \S+ /, '')
   }
@@ -162,7 +160,7 @@ export function project({
     const job = async () => {
       for (let stem = left.shift(); stem !== undefined; stem = left.shift()) {
         const launcher = new FakeLauncher(['-c', `${stem}.c`], ['HG_BUILD=1', 'HG_QUIET=1'])
-        await serveLauncher({ ...agent, executor: speculator }, launcher)
+        await serveLauncher({ ...agent, lookAhead: speculator }, launcher)
         await clock.sleep(COMPILE_MS / 10)
       }
     }

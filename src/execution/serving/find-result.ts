@@ -9,7 +9,8 @@ import { NOT_SHARED } from '../../cache/sharing.ts'
 import { diagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import type { ActionIdentity, Alternative, Job } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { ExecutorComponents } from './components.ts'
+import type { ServingComponents } from './components.ts'
+import type { JobDestinations } from './job-destinations.ts'
 
 /** A stored result, with the paths and the diagnostics of this call. Whoever gets it releases `result.stored`. */
 export interface Hit {
@@ -36,16 +37,17 @@ export interface BoundToDirectory {
   readonly identity: ActionIdentity
 }
 
-/** Serves a job's lookups in order, as its policy says, until one has a usable result. `options` narrow an exclusive lookup. */
-export async function lookUp(
-  components: ExecutorComponents,
+/** Serves a job's lookups in order, until one has a usable result. `options` narrow an exclusive lookup. */
+export async function findResult(
+  components: ServingComponents,
   job: Job,
+  to: JobDestinations,
   identity: ActionIdentity,
   signal: AbortSignal,
   options: Omit<LookupOptions, 'sharing'> & { readonly isBackground?: boolean },
 ): Promise<Hit | Miss | BoundToDirectory> {
   const { cache, cacheRules, previousActions, compileLookups } = components
-  const { lookup: scope, sharing: destinations = NOT_SHARED } = job.policy.cache ?? {}
+  const { lookup: scope, sharing: destinations } = to
   const { storage } = destinations
   // A run of misses says little about a storage, which has all but the changed sources of a pull request.
   const skipsPeers = scope === 'storage' || options.where === 'here'
@@ -66,7 +68,7 @@ export async function lookUp(
   let reason: MissReason | undefined
   let isMiss = false
   try {
-    for await (const lookup of withAlternatives(asksOwnLast ? withKeyLast(own, identity.key) : own, job)) {
+    for await (const lookup of withAlternatives(asksOwnLast ? withKeyLast(own, identity.key) : own, to)) {
       const { key, names, exitCode = 0, alternative } = lookup
       const isOwn = key === identity.key
       // Another key may still have the result that was overruled.
@@ -80,7 +82,8 @@ export async function lookUp(
       if (found?.kind === 'miss') end = found.end
       if (found?.kind !== 'hit') continue
       const result = lookup.fromStored(found.result)
-      const stderr = exitCode === 0 ? result && diagnosticsIn(result, formatName(job.reader.format)) : result?.stderr
+      const stderr =
+        exitCode === 0 ? result && diagnosticsIn(result, formatName(job.steps.reader.format)) : result?.stderr
       if (result && stderr) {
         if (claims && found.from !== undefined) compileLookups.expectsOtherKey = !isOwn && !alternative
         return { kind: 'hit', result: { ...result, stderr }, exitCode, from: found.from, alternative }
@@ -113,7 +116,7 @@ async function* withKeyLast(lookups: Lookups, key: ActionKey): AsyncIterable<Loo
 /** The action's own lookups, and then those of its alternatives, first on this machine. */
 async function* withAlternatives(
   own: Lookups,
-  { action: { alternatives = [] } }: Job,
+  { alternatives = [] }: JobDestinations,
 ): AsyncIterable<Lookup & Pick<Hit, 'alternative'>> {
   yield* own
   for (const isLocal of [true, false])

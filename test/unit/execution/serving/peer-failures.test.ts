@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { firstError } from '../../../../src/execution/executors/peer-failures.ts'
+import { firstError } from '../../../../src/execution/serving/peer-failures.ts'
 
 const messageOf = (stderr: string) => firstError({ exitCode: 1, signal: undefined, stderr: Buffer.from(stderr) })
 

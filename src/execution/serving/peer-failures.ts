@@ -4,7 +4,7 @@ import { statStamp } from '../../base/files/file-stamp.ts'
 import type { SyncFiles } from '../../base/files/sync-files.ts'
 import type { Logger } from '../../base/log.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
-import type { Job, Outcome } from '../../contract/action.ts'
+import type { Declined, Job } from '../../contract/action.ts'
 import type { NamedPathsOf } from '../calls/named-paths.ts'
 import type { RemoteResult } from '../remote/remote-result.ts'
 
@@ -45,25 +45,26 @@ export class PeerFailures {
     return [...this.#failures.values()]
   }
 
-  /** Runs the local compile of a job that has failed on `peer`. */
-  retrying(job: Job, peer: string, answer: RemoteResult, compile: () => Promise<Outcome>): Promise<Outcome> {
-    return this.onSuccess(job, compile, () => this.#note(job, peer, answer))
-  }
-
   /**
-   * Runs a job's local compile, and calls `succeeded` unless the source has errors. The launcher becomes the compiler, so
-   * its exit code is unknown; but only a compiler that succeeds leaves a new output.
+   * Call this before the local compile of a job, and the result after it. That tells whether the compile has succeeded
+   * where a peer's had not. The launcher becomes the compiler, so its exit code is unknown; but only a compiler that
+   * succeeds leaves a new output.
    */
-  async onSuccess(job: Job, compile: () => Promise<Outcome>, succeeded: () => void): Promise<Outcome> {
+  watch(job: Job, declined: Pick<Declined, 'reason' | 'answer' | 'from' | 'alternative'>): (() => boolean) | undefined {
+    const { reason, answer, from, alternative } = declined
+    if (answer === undefined || from === undefined || (reason !== 'remote-failed' && !alternative)) return undefined
     const before = this.#outputState(job)
-    const outcome = await compile()
-    const after = this.#outputState(job)
-    if (after === undefined || after === before) return outcome
-    succeeded()
-    return outcome.kind === 'finished' ? { ...outcome, exitCode: outcome.exitCode ?? 0 } : outcome
+    return () => {
+      const after = this.#outputState(job)
+      if (after === undefined || after === before) return false
+      // Another build of a compiler may reject what the local one accepts.
+      if (alternative) job.steps.remote?.blame?.(alternative)
+      else this.#note(job, from, answer)
+      return true
+    }
   }
 
-  #outputState({ action, comparison, call: { hello } }: Job): string | undefined {
+  #outputState({ action, steps: { comparison }, call: { hello } }: Job): string | undefined {
     const named = this.#components.namedPaths(hello.compiler, hello.args).output
     const output = action.localOutputs?.[0] ?? named ?? (comparison?.links ? 'a.out' : action.command.outputs[0])
     const stat = output === undefined ? undefined : this.#components.treeFiles.stat(inFolder(hello.cwd, output))

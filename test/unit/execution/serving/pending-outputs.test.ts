@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Writing } from '../../../../src/contract/action.ts'
-import { PendingOutputs } from '../../../../src/execution/executors/pending-outputs.ts'
+import { PendingOutputs } from '../../../../src/execution/serving/pending-outputs.ts'
 import { gccStylePaths } from '../../../../src/tools/shared/named-paths.ts'
 import { MemoryFiles } from '../../base/memory-files.ts'
 

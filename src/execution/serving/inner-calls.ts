@@ -1,14 +1,12 @@
 import type { Slot } from '../../base/async/slots.ts'
 import type { Random } from '../../base/random.ts'
-import type { Job } from '../../contract/action.ts'
 import type { StepServer, Steps } from '../../contract/local-run.ts'
 import type { Planned, RunPart, Split, Untouched } from '../../contract/tool.ts'
+import type { Call } from '../calls/call.ts'
 import type { Privacy } from '../privacy/privacy.ts'
 
 /** Tells which running call an inner call belongs to. */
 const PARENT_VARIABLE = 'HG_PARENT_CALL'
-
-type Parent = Pick<Job, 'call' | 'onSent'>
 
 interface InnerCallsComponents {
   readonly random: Random
@@ -25,14 +23,14 @@ export interface OpenSteps extends Steps {
 /** A running command may call the launcher for its steps. This finds the call that each such inner call belongs to. */
 export class InnerCalls {
   readonly #components: InnerCallsComponents
-  readonly #running = new Map<string, { readonly parent: Parent; readonly server: StepServer }>()
+  readonly #running = new Map<string, { readonly parent: Call; readonly server: StepServer }>()
 
   constructor(components: InnerCallsComponents) {
     this.#components = components
   }
 
   /** The steps of one local run. */
-  open(parent: Parent, slot: Slot): OpenSteps {
+  open(parent: Call, slot: Slot): OpenSteps {
     const servers = new Map<string, StepServer>()
     return {
       slot,
@@ -66,14 +64,14 @@ export class InnerCalls {
     },
   }
 
-  #inheriting({ call, onSent }: Parent, { origins }: StepServer, run: RunPart): RunPart {
+  #inheriting(call: Call, { origins }: StepServer, run: RunPart): RunPart {
     if (origins === undefined) return run
     const inherit = (planned: Planned | Untouched): Planned | Untouched => {
       if (planned.kind === 'untouched') return planned
       const { action, remote } = planned
       return {
         ...planned,
-        onSent,
+        onSent: call.guess?.onSent,
         action: { ...action, origins: [...origins, ...(action.origins ?? [])] },
         remote: remote && {
           ...remote,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LookupThrottle } from '../../../../src/execution/executors/lookup-throttle.ts'
+import { LookupThrottle } from '../../../../src/execution/serving/lookup-throttle.ts'
 
 /** Asks `count` times a mesh that knows nothing; how many questions went out. */
 function askInVain(luck: LookupThrottle, count: number): number {

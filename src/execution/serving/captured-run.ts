@@ -7,7 +7,7 @@ import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
 import type { Job, OutputMemory, Produced, Writing } from '../../contract/action.ts'
 import type { RunChanges } from '../../contract/local-run.ts'
 import type { ChildRequest, ChildResult, LauncherConnection } from '../calls/launcher-connection.ts'
-import type { ExecutorComponents } from './components.ts'
+import type { ServingComponents } from './components.ts'
 import { reserveForOutputs, watchOutputs } from './pending-outputs.ts'
 
 // Every local run whose result is wanted goes through this file: a call's own compile, a guess, a compile on save, a spot
@@ -35,8 +35,8 @@ export interface Captured {
 
 /** Runs a job's command, and collects its result. Undefined if it could not be started. */
 export async function captureRun(
-  { clock, treeFiles }: Pick<ExecutorComponents, 'clock' | 'treeFiles'>,
-  { call, action, policy, reader }: Job,
+  { clock, treeFiles }: Pick<ServingComponents, 'clock' | 'treeFiles'>,
+  { call, action, policy, steps: { reader } }: Job,
   { argv, start, redirectedPaths, writing, memory, onOutput }: CaptureInit,
   changes: RunChanges,
   signal: AbortSignal,
@@ -65,8 +65,8 @@ export async function captureRun(
 
 /** Has the tool complete a captured result, or gives a reason not to store it. */
 export async function inspected(
-  { log }: Pick<ExecutorComponents, 'log'>,
-  { reader }: Job,
+  { log }: Pick<ServingComponents, 'log'>,
+  { steps: { reader } }: Job,
   produced: Produced,
   { inspect }: RunChanges,
 ): Promise<Produced | Uncached> {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { OVERDUE_HEDGES_MAX, STUCK_MS } from '../../../../src/base/limits/limits.ts'
-import { type Runner, raceOverdue } from '../../../../src/execution/executors/race.ts'
+import { type Runner, raceOverdue } from '../../../../src/execution/serving/race.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
 const OVERDUE_MS = 5_000

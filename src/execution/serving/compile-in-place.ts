@@ -8,37 +8,42 @@ import type { LocalRunner, RunChanges } from '../../contract/local-run.ts'
 import { defectiveOutput } from '../../toolchain/formats/outputs.ts'
 import type { ChildRequest } from '../calls/launcher-connection.ts'
 import { captureRun, inspected } from './captured-run.ts'
-import type { ExecutorComponents } from './components.ts'
+import type { ServingComponents } from './components.ts'
 
 export type CompileInPlaceComponents = Pick<
-  ExecutorComponents,
+  ServingComponents,
   'clock' | 'log' | 'treeFiles' | 'runInNode' | 'temporaryFolder' | 'innerCalls'
 >
 
-type InPlaceJob = Job & { readonly listsInputs?: true }
+export interface InPlaceInit {
+  /** A job with steps needs its slot, to give it up for them. */
+  readonly slot?: Slot
+  /** Whether the compiler must also report every file that it finds. */
+  readonly listsInputs?: boolean
+}
 
 /**
  * Compiles without a launcher. The local compiler reads the user's files, and writes to a temporary directory. Undefined if
- * the compile was interrupted, or cannot write to other paths. A job with steps needs its `slot`, to give it up for them.
+ * the compile was interrupted, or cannot write to other paths.
  */
 export async function compileInPlace(
   components: CompileInPlaceComponents,
-  job: InPlaceJob,
+  job: Job,
   signal: AbortSignal,
-  slot: Slot = { release: () => undefined },
+  { slot = { release: () => undefined }, listsInputs = false }: InPlaceInit = {},
 ): Promise<Produced | undefined> {
   const directory = await mkdtemp(join(components.temporaryFolder, 'hg-ahead-'))
-  const steps = components.innerCalls.open(job, slot)
+  const steps = components.innerCalls.open(job.call, slot)
   let produced: Produced | undefined
   const runner: LocalRunner = {
     captures: true,
     async run(changes = {}) {
-      produced = await runRedirected(components, job, directory, changes, signal)
+      produced = await runRedirected(components, job, { directory, listsInputs }, changes, signal)
       return { exitCode: produced?.exitCode }
     },
   }
   try {
-    await (job.runLocally?.(runner, steps) ?? runner.run())
+    await (job.steps.runLocally?.(runner, steps) ?? runner.run())
     return produced
   } finally {
     await steps.close()
@@ -53,12 +58,13 @@ export const compileGuess: typeof compileInPlace = (components, job, ...rest) =>
 /** Runs the command with other output paths. A result that must not be stored has no `readFrom`. */
 async function runRedirected(
   components: CompileInPlaceComponents,
-  job: InPlaceJob,
-  directory: string,
+  job: Job,
+  { directory, listsInputs }: { readonly directory: string; readonly listsInputs: boolean },
   changes: RunChanges,
   signal: AbortSignal,
 ): Promise<Produced | undefined> {
-  const { call, action, reader, comparison, redirectedTo = comparison?.redirectedTo, caching, listsInputs } = job
+  const { call, action } = job
+  const { reader, comparison, redirectedTo = comparison?.redirectedTo, caching } = job.steps
   const { compiler, calledAs = compiler, cwd, env } = call.hello
   const { length: count } = action.command.outputs
   const listPath = listsInputs && count === 1 ? join(directory, 'inputs.d') : undefined
@@ -73,7 +79,7 @@ async function runRedirected(
   if (produced === undefined || signal.aborted) return undefined
   const { outputs, stderr } = produced.result
   // A call that writes a dependency file lists its inputs anyway.
-  const inputList = listsInputs && components.treeFiles.read(listPath ?? paths[1] ?? '', OUTPUT_MAX_BYTES)
+  const inputList = listsInputs ? components.treeFiles.read(listPath ?? paths[1] ?? '', OUTPUT_MAX_BYTES) : undefined
   const hasList = !listsInputs || inputList !== undefined
   const isSound = produced.exitCode === 0 && hasList && defectiveOutput(action.outputs, loaded(outputs)) === undefined
   // Diagnostics are stored only in a known format, and not if they name a temporary file.

@@ -5,8 +5,11 @@ import type { SyncFiles } from '../../base/files/sync-files.ts'
 import type { Logger } from '../../base/log.ts'
 import type { ToolName } from '../../base/programs/tool-names.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
+import type { CompileResult } from '../../cache/compile-result.ts'
 import type { RecentManifests } from '../../cache/manifests.ts'
 import type { PreviousActions } from '../../cache/previous-actions.ts'
+import type { Finished, Job, OutputMemory, Result } from '../../contract/action.ts'
+import type { CallJob } from '../../contract/tool.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
 import type { Dispatcher } from '../../scheduler/placing/dispatcher.ts'
@@ -17,14 +20,15 @@ import type { NamedPathsOf } from '../calls/named-paths.ts'
 import type { Privacy } from '../privacy/privacy.ts'
 import type { RemoteCompile } from '../remote/remote-compile.ts'
 import type { InnerCalls } from './inner-calls.ts'
+import type { JobDestinations } from './job-destinations.ts'
 import type { LookupThrottle } from './lookup-throttle.ts'
 import type { PeerFailures } from './peer-failures.ts'
 import type { PeerRefusals } from './peer-refusals.ts'
 import type { PendingOutputs } from './pending-outputs.ts'
 import type { RunInNode } from './run-in-node.ts'
 
-/** What the executors use of a node. */
-export interface ExecutorComponents {
+/** What the steps of `serve` use of a node. */
+export interface ServingComponents {
   readonly clock: Clock
   readonly log: Logger
   readonly privacy: Privacy
@@ -35,7 +39,9 @@ export interface ExecutorComponents {
     CompileCache,
     'lookUpAndClaim' | 'look' | 'storeLarge' | 'store' | 'storeLater' | 'storeLocally'
   > &
-    Partial<Pick<CompileCache, 'offload' | 'has' | 'fits'>>
+    Partial<Pick<CompileCache, 'offload' | 'has' | 'fits' | 'expectStore'>>
+  readonly resultMemory?: { forJob(): OutputMemory }
+  readonly checks?: ResultChecks
   /** Which results the cache refuses. */
   readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
   readonly recentManifests?: RecentManifests
@@ -53,7 +59,7 @@ export interface ExecutorComponents {
   readonly compileOn: RemoteCompile
   readonly treeRefused: (peer: PeerId, toolchain: ToolchainId) => void
   readonly reputation: { succeeded(peer: PeerId): void; failed(peer: PeerId): void; busy(peer: PeerId): void }
-  readonly peerFailures?: Pick<PeerFailures, 'retrying' | 'onSuccess'> | undefined
+  readonly peerFailures?: Pick<PeerFailures, 'watch'> | undefined
   readonly refusals?: PeerRefusals | undefined
   readonly nameOf: (peer: PeerId) => string
   /** A worker, as the producer of what it compiles. */
@@ -68,4 +74,22 @@ export interface ExecutorComponents {
   readonly runInNode: RunInNode
   readonly temporaryFolder: string
   readonly treeFiles: Pick<SyncFiles, 'stat' | 'lstat' | 'read' | 'clocks'>
+}
+
+/** Checks the results of peers: a sample in idle time, and all of them under `--verify`. */
+export interface ResultChecks {
+  /** Cancels a running check, because other work needs the peers. */
+  giveWay(): void
+  /** May keep a peer's answer, to repeat its compile later. */
+  sample(job: Job, result: Result): Promise<void>
+  /** Under `--verify`, withholds a result unless the local compiler gives the same. */
+  verify(job: CallJob, result: Result): Promise<Withheld | undefined>
+  /** Acts on a withheld result, and runs the call locally in its place. */
+  correct(job: CallJob, to: JobDestinations, withheld: Withheld, finished: Finished, signal: AbortSignal): Promise<void>
+}
+
+/** A result that is not delivered. `right` is set if two local compiles agree on another. */
+export interface Withheld {
+  readonly received: Result
+  readonly right?: CompileResult
 }

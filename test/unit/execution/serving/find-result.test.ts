@@ -3,11 +3,12 @@ import { test } from 'node:test'
 import type { ActionKey } from '../../../../src/cache/digest.ts'
 import { plainForm } from '../../../../src/cache/lookup.ts'
 import { WITH_REPLICAS } from '../../../../src/cache/sharing.ts'
-import { lookUp } from '../../../../src/execution/executors/cache-lookup.ts'
-import { LookupThrottle } from '../../../../src/execution/executors/lookup-throttle.ts'
+import { findResult } from '../../../../src/execution/serving/find-result.ts'
+import { LookupThrottle } from '../../../../src/execution/serving/lookup-throttle.ts'
 
 const RESULT = { outputs: new Map(), stdout: new Uint8Array(), stderr: new Uint8Array() }
-const JOB = { action: {}, reader: {}, policy: { cache: { lookup: 'exclusive', sharing: WITH_REPLICAS } } }
+const JOB = { action: {}, steps: { reader: {} } }
+const TO = { lookup: 'exclusive', sharing: WITH_REPLICAS, isPrivate: false } as const
 
 /** Returns a function that looks up one compile, whose result a peer has under the `stored` keys, and lists the keys asked for. */
 function client() {
@@ -23,7 +24,7 @@ function client() {
     const [own, moved] = ['own', 'moved'].map((key) => ({ ...plainForm([]), key: key as ActionKey }))
     const identity = { ...own, isInexact, lookups: () => [own, moved] }
     const components = { cache, compileLookups, cacheRules: { isOverruled: () => false } }
-    const { kind } = await lookUp(components as never, JOB as never, identity as never, AbortSignal.any([]), {})
+    const { kind } = await findResult(components as never, JOB as never, TO, identity as never, AbortSignal.any([]), {})
     return [...asked, kind].join(' ')
   }
 }
