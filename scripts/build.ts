@@ -37,11 +37,11 @@ try {
 function install(): void {
   const files = globSync('**', { cwd: FRESH }).filter((file) => statSync(join(FRESH, file)).isFile())
   const pieces = files.filter((file) => file.startsWith('pieces'))
-  for (const folder of ['pieces', 'page', 'man']) mkdirSync(join(DIST, folder), { recursive: true })
+  for (const folder of ['pieces/entry', 'page', 'man']) mkdirSync(join(DIST, folder), { recursive: true })
   for (const file of [...pieces, ...files.filter((file) => !pieces.includes(file))]) {
     replace(join(DIST, file), join(FRESH, file))
   }
-  for (const old of globSync('pieces/*', { cwd: DIST })) {
+  for (const old of globSync('pieces/*.*', { cwd: DIST })) {
     if (pieces.includes(old) || Date.now() - statSync(join(DIST, old)).mtimeMs <= OLD_PIECES_MS) continue
     try {
       rmSync(join(DIST, old))

@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs'
-import { isBuiltin } from 'node:module'
+import { createRequire, isBuiltin } from 'node:module'
 import { basename, join } from 'node:path'
 import type { BuildOptions, Plugin } from 'esbuild'
 import { writeBytecode } from '../src/cli/bytecode.ts'
@@ -17,8 +17,14 @@ const LATE_PACKAGES = ['fastify', 'prom-client']
 const BUILDER = 'scripts/build-copy.ts'
 /** Started by src/cache/remote/s3-bucket.ts. */
 const S3_THREAD = 'src/cache/remote/s3/s3-thread.ts'
-/** Started by src/tools/cc/includes/large-scans.ts. */
-const SCAN_THREAD = 'src/tools/cc/includes/scan-thread.ts'
+/** The modules that thread pools load. */
+const THREAD_TASKS = [
+  'src/base/data/hash-tasks.ts',
+  'src/cache/store/blob-tasks.ts',
+  'src/tools/cc/includes/scan-tasks.ts',
+]
+/** The program of those threads, which the library looks for in `entry/` beside its own code. */
+const POOL_THREAD = 'tinypool/entry/worker.js'
 /** Loaded by src/cli/terminal/text-width.ts. */
 const UNICODE_WIDTH = 'src/cli/terminal/unicode-width.ts'
 
@@ -35,7 +41,8 @@ export async function bundlePrograms(packageFolder: string, folder: string): Pro
     LOADER,
     BUILDER,
     S3_THREAD,
-    SCAN_THREAD,
+    ...THREAD_TASKS,
+    POOL_THREAD,
     UNICODE_WIDTH,
   ])
   const bundled = Promise.all([...entryPoints].map((program) => bundle(packageFolder, program, folder)))
@@ -57,7 +64,7 @@ async function bundle(packageFolder: string, program: string, folder: string): P
   const { build } = await import('esbuild') // Late: a package that is bundled already does without it.
   await build({
     absWorkingDir: packageFolder,
-    entryPoints: [{ in: program, out: `pieces/${nameOf(program)}` }],
+    entryPoints: [entryPoint(packageFolder, program)],
     outdir: folder,
     chunkNames: 'pieces/[name]-[hash]',
     bundle: true,
@@ -67,6 +74,12 @@ async function bundle(packageFolder: string, program: string, folder: string): P
     logLevel: 'warning',
     ...([...SCRIPTS, ...LATE_PACKAGES].includes(program) ? SCRIPT_OPTIONS : moduleOptions(program)),
   })
+}
+
+function entryPoint(packageFolder: string, program: string): { readonly in: string; readonly out: string } {
+  if (program !== POOL_THREAD) return { in: program, out: `pieces/${nameOf(program)}` }
+  const library = createRequire(join(packageFolder, 'package.json')).resolve('tinypool/package.json')
+  return { in: join(library, '../dist/entry/worker.js'), out: 'pieces/entry/worker' }
 }
 
 function moduleOptions(program: string): BuildOptions {

@@ -8,6 +8,7 @@ import * as limits from '../src/base/limits/limits.ts'
 import { COMMAND_STARTERS, WRAPPED_BUILD_SYSTEMS } from '../src/base/programs/build-systems.ts'
 import { ARCHITECTURES } from '../src/base/programs/compiler-name.ts'
 import { DEFAULT_TOOL } from '../src/base/programs/tool-names.ts'
+import { OPTIONS } from '../src/cli/build/hgbuild-options.ts'
 import { HASHED_BYTES } from '../src/execution/privacy/file-parts.ts'
 import { MARKER_NAME } from '../src/execution/privacy/marker.ts'
 import { FACT_CODES, RECORD_FLAGS } from '../src/protocols/launcher-facts.ts'
@@ -52,6 +53,9 @@ const LIMITS =
 
 function constants(): string {
   const others = Object.values(TOOLS).filter((tool) => tool !== TOOLS[DEFAULT_TOOL] && tool.programs.isCompiler)
+  const options = OPTIONS.flatMap(({ names, variable, value, inLauncher }) =>
+    inLauncher ? names.map((name) => `{"${name}", "${variable}", "${value}"}`) : [],
+  )
   const macros = Object.entries({
     ...shared,
     ...Object.fromEntries(Object.entries(limits).filter(([name]) => LIMITS.test(name))),
@@ -82,6 +86,7 @@ function constants(): string {
   })
   return [
     ...macros.map(([name, value]) => macro(name, value)),
+    `#define LAUNCHER_OPTIONS {${options.join(', ')}}\n`,
     enumeration('launcher_frame', frameTypes(messages.FROM_LAUNCHER)),
     enumeration('agent_frame', frameTypes(messages.TO_LAUNCHER)),
     enumeration('part_state', records.PART_STATES, 'PART_'),

@@ -9,10 +9,12 @@ const SHARED = [
   'crc32',
   'fallback',
   'fatal',
+  'files',
   'hgbuild-args',
   'printable',
   'prints',
   'received',
+  'records/sha256',
   'text',
   'user-path',
   'utc-offset',
@@ -46,7 +48,7 @@ const NATIVE: readonly NativeProgram[] = [
       platform === 'win32'
         ? [`${ON_WINDOWS}/*.c`, ...SHARED.map((name) => `src/launcher/${name}.c`)]
         : ['src/launcher/{,records/}*.c'],
-    without: 'each compile then starts Node to ask the mesh',
+    without: 'builds then run without the mesh',
   },
   {
     name: 'sandbox',

@@ -51,7 +51,7 @@ fi
 `
 
 /** A package for dpkg, made without its tools. Source: deb(5). */
-export function makeDebianPackage({ version, architecture, root, file }: DebianPackage): void {
+export async function makeDebianPackage({ version, architecture, root, file }: DebianPackage): Promise<void> {
   mkdirSync(join(root, SHIPPED_PROFILE, '..'), { recursive: true })
   writeFileSync(join(root, SHIPPED_PROFILE), `${apparmorProfile('/usr/lib/hybridgrid/dist/sandbox')}\n`)
   const data = tarEntries(root, './usr')
@@ -76,8 +76,8 @@ Description: compiles C and C++ on all machines of a network at once
   ]
   const members = [
     { name: 'debian-binary', bytes: Buffer.from('2.0\n') },
-    { name: 'control.tar.gz', bytes: tarGzipped(controlFiles) },
-    { name: 'data.tar.gz', bytes: tarGzipped(data) },
+    { name: 'control.tar.gz', bytes: await tarGzipped(controlFiles) },
+    { name: 'data.tar.gz', bytes: await tarGzipped(data) },
   ]
   writeFileSync(file, archived(members))
 }

@@ -1,10 +1,10 @@
 import { globSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { zipSync } from 'fflate'
 import { linkPrograms, makeDebianPackage } from './debian-package.ts'
 import { fillPackage } from './fill-package.ts'
 import { PACKAGE_TARGETS } from './package-targets.ts'
-import { tarEntries, tarGzipped } from './tar.ts'
-import { zipped } from './zip.ts'
+import { MODIFIED_AT, tarEntries, tarGzipped } from './tar.ts'
 
 export interface PackagePlaces {
   /** A checkout that has been built. */
@@ -25,14 +25,14 @@ export async function makePackage(target: string, { source, out }: PackagePlaces
   try {
     await fillPackage(source, join(scratch, title), described)
     const archive = join(out, `${title}.${platform === 'win32' ? 'zip' : 'tar.gz'}`)
-    writeFileSync(archive, platform === 'win32' ? zipOf(scratch) : tarGzipped(tarEntries(scratch, title)))
+    writeFileSync(archive, platform === 'win32' ? zipOf(scratch) : await tarGzipped(tarEntries(scratch, title)))
     if (debian === undefined) return [archive]
     const root = join(scratch, 'root')
     mkdirSync(join(root, 'usr/lib'), { recursive: true })
     renameSync(join(scratch, title), join(root, 'usr/lib', name))
     linkPrograms(root, `lib/${name}`)
     const file = join(out, `${name}_${version}_${debian}.deb`)
-    makeDebianPackage({ version, architecture: debian, root, file })
+    await makeDebianPackage({ version, architecture: debian, root, file })
     return [archive, file]
   } finally {
     rmSync(scratch, { recursive: true, force: true })
@@ -41,5 +41,6 @@ export async function makePackage(target: string, { source, out }: PackagePlaces
 
 function zipOf(folder: string): Uint8Array {
   const names = globSync('**', { cwd: folder }).filter((name) => statSync(join(folder, name)).isFile())
-  return zipped(names.sort().map((name) => ({ name, bytes: readFileSync(join(folder, name)) })))
+  const files = names.sort().map((name) => [name, readFileSync(join(folder, name))])
+  return zipSync(Object.fromEntries(files), { mtime: MODIFIED_AT })
 }

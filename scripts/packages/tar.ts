@@ -1,6 +1,8 @@
 import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
+import { pack } from 'tar-stream'
 
 export interface TarEntry {
   /** With forward slashes; a directory's ends in one. */
@@ -11,10 +13,8 @@ export interface TarEntry {
   readonly link?: string
 }
 
-const BLOCK_BYTES = 512
-const NAME_MAX_BYTES = 100
-/** 2020-01-01: equal inputs give equal archives. GNU tar warns about a time of zero. */
-const MODIFIED_AT_S = 1_577_836_800
+/** Equal inputs give equal archives. GNU tar warns about a time of zero. */
+export const MODIFIED_AT = new Date('2020-01-01T00:00Z')
 
 /** `name` in `folder` and all below it, sorted, and readable by everyone whatever the umask was. */
 export function tarEntries(folder: string, name: string): readonly TarEntry[] {
@@ -28,35 +28,14 @@ export function tarEntries(folder: string, name: string): readonly TarEntry[] {
 
 /**
  * A gzipped archive whose files belong to root. The `tar` of macOS lacks the options of GNU's, and adds extended attributes in
- * headers that dpkg refuses. Source: the ustar format in POSIX's pax(1).
+ * headers that dpkg refuses.
  */
-export function tarGzipped(entries: readonly TarEntry[]): Uint8Array {
-  const parts = entries.flatMap((entry) => {
-    const { bytes = new Uint8Array() } = entry
-    return [header(entry), bytes, Buffer.alloc(-bytes.length & (BLOCK_BYTES - 1))]
-  })
-  return gzipSync(Buffer.concat([...parts, Buffer.alloc(2 * BLOCK_BYTES)]))
-}
-
-function header({ name, mode, bytes, link }: TarEntry): Uint8Array {
-  const block = Buffer.alloc(BLOCK_BYTES)
-  const text = (at: number, value: string) => {
-    if (Buffer.byteLength(value) > NAME_MAX_BYTES) throw new Error(`${value} is too long for a tar header`)
-    block.write(value, at)
+export async function tarGzipped(entries: readonly TarEntry[]): Promise<Uint8Array> {
+  const archive = pack()
+  for (const { name, mode, bytes = new Uint8Array(), link = '' } of entries) {
+    const type = link !== '' ? 'symlink' : name.endsWith('/') ? 'directory' : 'file'
+    archive.entry({ name, mode, type, linkname: link, mtime: MODIFIED_AT }, Buffer.from(bytes))
   }
-  const octal = (at: number, digits: number, value: number) => text(at, value.toString(8).padStart(digits, '0'))
-  text(0, name)
-  octal(100, 7, mode)
-  octal(108, 7, 0) // User.
-  octal(116, 7, 0) // Group.
-  octal(124, 11, bytes?.length ?? 0)
-  octal(136, 11, MODIFIED_AT_S)
-  text(148, ' '.repeat(8)) // The checksum, while it is computed.
-  text(156, link !== undefined ? '2' : name.endsWith('/') ? '5' : '0')
-  text(157, link ?? '')
-  text(257, 'ustar')
-  text(263, '00')
-  const checksum = block.reduce((sum, byte) => sum + byte, 0)
-  text(148, `${checksum.toString(8).padStart(6, '0')}\0`)
-  return block
+  archive.finalize()
+  return gzipSync(await buffer(archive))
 }

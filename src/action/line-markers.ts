@@ -1,4 +1,4 @@
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { oncePerObject } from '../base/collections/memoize.ts'
 import { asBuffer } from '../base/data/bytes.ts'
 
@@ -60,7 +60,7 @@ function hasAt(text: Buffer, at: number, expected: string): boolean {
 
 const NAMES_MAX_BYTES = 512 * 1024
 /** By a hash of their bytes. A build's texts name the same few hundred headers, each many times. */
-const names = new AgingMap<number, { readonly escaped: string; readonly name: string }>(
+const names = lruCache<number, { readonly escaped: string; readonly name: string }>(
   NAMES_MAX_BYTES,
   ({ escaped }) => escaped.length,
 )

@@ -1,4 +1,4 @@
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { sha256 } from '../base/data/digest.ts'
 import { RESULT_RECENT_MAX_BYTES, RESULTS_RECENT_MAX } from '../base/limits/cache-limits.ts'
 import type { ActionResult, ActionResults } from './action-result.ts'
@@ -18,7 +18,7 @@ export interface DiskResultsComponents {
 export class DiskResults implements ActionResults {
   readonly #files: CacheFiles
   readonly #blobs: BlobStore
-  readonly #recent = new AgingMap<ActionKey, ActionResult>(RESULTS_RECENT_MAX / 2)
+  readonly #recent = lruCache<ActionKey, ActionResult>(RESULTS_RECENT_MAX)
 
   constructor({ files, blobs }: DiskResultsComponents) {
     this.#files = files

@@ -19,7 +19,7 @@ import {
   type PortableEntry,
 } from './portable-entry.ts'
 import type { ResultRules } from './result-rules.ts'
-import { BLOB_THREADS_MAX } from './store/blob-threads.ts'
+import { BLOB_THREADS_MAX } from './store/blob-store.ts'
 import { bytesOnDisk } from './store/cache-file.ts'
 
 // An archive is HEADER, portable entries that each follow their length (4 bytes), a length of 0, and the SHA-256 of all

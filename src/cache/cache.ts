@@ -87,7 +87,6 @@ export function createCache(components: CacheComponents, init: CacheFilesInit): 
     saveUses: () => files.saveUses(),
     stop: async () => {
       await maintenance.stop()
-      await blobs.rest()
       await files.stop()
     },
   }

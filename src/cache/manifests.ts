@@ -1,12 +1,13 @@
 import { encode } from 'cborg'
 import { bytesOf } from '../base/data/content.ts'
-import { bytesUpTo, fields, list, text } from '../base/data/shape.ts'
+import { bytesUpTo, fields, text } from '../base/data/shape.ts'
 import { ifThere } from '../base/files/if-there.ts'
-import { SavedState, type SavedStateComponents } from '../base/state/saved-state.ts'
+import type { SavedStateComponents } from '../base/state/saved-state.ts'
 import { decodeAs } from '../protocols/cbor.ts'
 import type { CompileCache } from './compile-cache.ts'
 import type { CompileResult } from './compile-result.ts'
 import type { ActionKey } from './digest.ts'
+import { SavedMap } from './saved-map.ts'
 import type { Sharing } from './sharing.ts'
 
 /** What a tool stores under one key in order to get to another, such as a list of inputs. */
@@ -51,45 +52,19 @@ const RECENT_MAX = 10_000
 /** Room for about a hundred paths. */
 export const MANIFEST_MAX_BYTES = 8_192
 
-const isSaved = fields({ layouts: list(bytesUpTo(MANIFEST_MAX_BYTES), RECENT_MAX) })
 const isRecent = fields({ digest: text })
 
 /** Small manifests that every miss replaces. They share one file, which spares each its own writes, and stay on this machine. */
-export class RecentManifests {
-  readonly #file: SavedStateComponents['file']
-  readonly #saved: SavedState
-  /** By digest, oldest first. They stay encoded, which makes saving cheap. */
-  #encoded: Map<string, Uint8Array> | undefined
-
+export class RecentManifests extends SavedMap<Uint8Array> {
   constructor(components: SavedStateComponents) {
-    this.#file = components.file
-    this.#saved = new SavedState(components, () => encode({ layouts: [...this.#all().values()] }))
-  }
-
-  /** The manifest in CBOR. */
-  find(digest: string): Uint8Array | undefined {
-    return this.#all().get(digest)
+    // They stay encoded, which makes saving cheap.
+    const keyOf = (bytes: Uint8Array) => decodeAs(isRecent, bytes)?.digest ?? ''
+    super(components, { shape: bytesUpTo(MANIFEST_MAX_BYTES), keyOf, max: RECENT_MAX, field: 'layouts' })
   }
 
   remember<Fields extends { readonly digest: string }>(manifest: Fields): void {
-    const { digest } = manifest
-    const all = this.#all()
     const bytes = encode(manifest)
-    all.delete(digest)
-    if (bytes.length <= MANIFEST_MAX_BYTES) all.set(digest, new Uint8Array(bytes))
-    if (all.size > RECENT_MAX) for (const old of [...all.keys()].slice(0, RECENT_MAX / 10)) all.delete(old)
-    this.#saved.changed()
-  }
-
-  /** Resolves when they are on disk. Never rejects. */
-  flush(): Promise<void> {
-    return this.#saved.flush()
-  }
-
-  #all(): Map<string, Uint8Array> {
-    if (this.#encoded !== undefined) return this.#encoded
-    const saved = decodeAs(isSaved, this.#file.read())?.layouts ?? []
-    this.#encoded = new Map(saved.map((bytes) => [decodeAs(isRecent, bytes)?.digest ?? '', bytes]))
-    return this.#encoded
+    if (bytes.length <= MANIFEST_MAX_BYTES) this.set(new Uint8Array(bytes))
+    else this.delete(manifest.digest)
   }
 }

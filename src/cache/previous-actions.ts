@@ -1,4 +1,4 @@
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { ACTIONS_KNOWN_MAX } from '../base/limits/cache-limits.ts'
 import { baseName } from '../base/paths/file-name.ts'
 import { type ActionFacts, type MissReason, missReason, type SharingAdvice } from './miss-reason.ts'
@@ -23,10 +23,10 @@ const BUILDS_MAX = 64
 
 /** The last action of each build step, used to explain cache misses. It is held in memory and lost on restart. */
 export class PreviousActions {
-  readonly #actions = new AgingMap<string, Remembered>(ACTIONS_KNOWN_MAX / 2)
-  readonly #byContent = new AgingMap<string, Remembered>(ACTIONS_KNOWN_MAX / 2)
-  readonly #foundElsewhere = new AgingMap<string, true>(ACTIONS_KNOWN_MAX / 2)
-  readonly #samples = new AgingMap<string, number>(BUILDS_MAX)
+  readonly #actions = lruCache<string, Remembered>(ACTIONS_KNOWN_MAX)
+  readonly #byContent = lruCache<string, Remembered>(ACTIONS_KNOWN_MAX)
+  readonly #foundElsewhere = lruCache<string, true>(ACTIONS_KNOWN_MAX)
+  readonly #samples = lruCache<string, number>(BUILDS_MAX)
 
   /** Notes that a lookup for the step, perhaps a guess's, found a result that contains another directory's path. */
   noteFoundElsewhere(step: BuildStep): void {

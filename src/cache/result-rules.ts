@@ -1,4 +1,5 @@
 import { encode } from 'cborg'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { added, count, fields, list, text } from '../base/data/shape.ts'
 import { SavedState, type SavedStateComponents } from '../base/state/saved-state.ts'
 import type { NodeState } from '../inputs/node-state.ts'
@@ -40,8 +41,8 @@ export class ResultRules {
   readonly #clock: SavedStateComponents['clock']
   readonly #saved: SavedState
   readonly #nodeState: Pick<NodeState, 'add' | 'replace'> | undefined
-  /** By key prefix, oldest first. */
-  readonly #keys = new Map<number, KeyRule>()
+  /** By key prefix. */
+  readonly #keys = lruCache<number, KeyRule>(KEY_RULES_MAX)
   readonly #listeners = new Set<() => void>()
   #producers: ReadonlyMap<string, number> = new Map()
   /** Whether some producer's results are all refused. */
@@ -65,7 +66,7 @@ export class ResultRules {
       encode({
         epoch: this.#epoch,
         clearedAt: this.#clearedAt,
-        rules: [...this.#keys.values()],
+        rules: [...this.#keys.values()].reverse(),
         ...(this.#withheld && { withheld: [...this.#withheld] }),
       }),
     )
@@ -92,7 +93,7 @@ export class ResultRules {
   /** Whether a result may be used. */
   allows(key: ActionKey, result: ActionResult): boolean {
     if (!this.allowsProducer(key, result)) return false
-    const rule = this.#keys.get(prefixOf(key))
+    const rule = this.#keys.peek(prefixOf(key))
     if (rule === undefined || isEntry(key, result)) return true
     const [, fingerprint, at] = rule
     return fingerprint === NO_FINGERPRINT ? epochOf(result) >= at : fingerprint === fingerprintOf(result.outputs)
@@ -113,7 +114,7 @@ export class ResultRules {
 
   /** The epoch of the key's rule, which is about its time in milliseconds since 1970; 0 without a rule. */
   ruledAt(key: ActionKey): number {
-    return this.#keys.get(prefixOf(key))?.[2] ?? 0
+    return this.#keys.peek(prefixOf(key))?.[2] ?? 0
   }
 
   /** Whether some result for the key might be refused. */
@@ -131,7 +132,7 @@ export class ResultRules {
 
   /** Whether a rule requires a result other than this one. */
   requiresOther(key: ActionKey, fingerprint: number): boolean {
-    const required = this.#keys.get(prefixOf(key))?.[1] ?? NO_FINGERPRINT
+    const required = this.#keys.peek(prefixOf(key))?.[1] ?? NO_FINGERPRINT
     return required !== NO_FINGERPRINT && required !== fingerprint
   }
 
@@ -146,7 +147,7 @@ export class ResultRules {
   adopt([key, fingerprint, claimedAt]: KeyRule): void {
     const at = Math.min(claimedAt, EPOCH_LEARNED_MAX)
     this.observe(at)
-    if (at > (this.#keys.get(key)?.[2] ?? 0)) this.#set([key, fingerprint, at])
+    if (at > (this.#keys.peek(key)?.[2] ?? 0)) this.#set([key, fingerprint, at])
   }
 
   /** Refuses all results made so far for these keys, and for those that required one. Never rejects. */
@@ -154,7 +155,7 @@ export class ResultRules {
     const at = this.advance()
     this.#nodeState?.replace(EVERY_RESULT, `cleared ${this.#clearedAt}`, `cleared ${at}`)
     this.#clearedAt = at
-    const required = [...this.#keys.values()].filter(([, fingerprint]) => fingerprint !== NO_FINGERPRINT)
+    const required = [...this.#keys.values()].reverse().filter(([, fingerprint]) => fingerprint !== NO_FINGERPRINT)
     for (const key of [...required.map(([key]) => key), ...keys.map(prefixOf)].slice(-KEY_RULES_MAX)) {
       this.#set([key, NO_FINGERPRINT, at])
     }
@@ -233,17 +234,13 @@ export class ResultRules {
   }
 
   #add(rule: KeyRule): void {
-    this.#nodeState?.replace(`rule ${rule[0]}`, this.#keys.get(rule[0])?.join(), rule.join())
-    this.#keys.delete(rule[0])
+    this.#nodeState?.replace(`rule ${rule[0]}`, this.#keys.peek(rule[0])?.join(), rule.join())
     this.#keys.set(rule[0], rule)
   }
 
   #set(rule: KeyRule): void {
     this.#add(rule)
     this.#saved.changed()
-    if (this.#keys.size <= KEY_RULES_MAX) return
-    // A tenth at once, since finding the first entry of a map gets slower with each one deleted before it.
-    for (const key of [...this.#keys.keys()].slice(0, KEY_RULES_MAX / 10)) this.#keys.delete(key)
   }
 }
 

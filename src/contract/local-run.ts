@@ -23,6 +23,8 @@ export interface RunChanges {
   command?(argv: readonly string[]): readonly string[]
   /** Starts the captured child. It may change the request's arguments and variables, or start it more than once. */
   start?(request: ChildRequest, start: LauncherConnection['run']): Promise<ChildResult | undefined>
+  /** Gives the captured child a pseudo-terminal, through this build of with-terminal.c. */
+  readonly terminal?: { readonly program: string; readonly columns: string } | undefined
   /** For a command that may do more than write its outputs: whether it has. It is then not run again for its messages. */
   hadEffect?(): boolean
   /** For messages that cannot wait: shows them as they come. The runner then prints nothing, and never repeats the run. */

@@ -1,5 +1,5 @@
 import type { Clock } from '../base/clock.ts'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { memoize } from '../base/collections/memoize.ts'
 import { isSettled } from '../base/files/settled.ts'
 import { type FileStat, isSameFile, type SyncFiles } from '../base/files/sync-files.ts'
@@ -14,7 +14,7 @@ const LIST_AFTER_LOOKUPS = 16
 export class Folders {
   readonly #files: SyncFiles
   readonly #clock: Clock
-  readonly #folders = new AgingMap<string, Folder>(INCLUDE_FOLDERS_MAX / 2)
+  readonly #folders = lruCache<string, Folder>(INCLUDE_FOLDERS_MAX)
   /** The last pass in which a known directory was found to resolve differently. */
   turnedIn = 0
 

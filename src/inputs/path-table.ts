@@ -1,9 +1,9 @@
 import type { Clock } from '../base/clock.ts'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { getOrInsert } from '../base/collections/memoize.ts'
 import { asBuffer } from '../base/data/bytes.ts'
+import { sha256OfFile } from '../base/data/checksums.ts'
 import { type Sha256Hex, sha256 } from '../base/data/digest.ts'
-import { sha256OfFile } from '../base/files/large-files.ts'
 import { FINE_GRANULE_MS, hasSettled, isLargeSettled, isSettled } from '../base/files/settled.ts'
 import { type FileMark, type FileStat, isSameFile, isSameStat, type SyncFiles } from '../base/files/sync-files.ts'
 import { INCLUDE_FILE_MAX_BYTES, INCLUDE_PATHS_MAX } from '../base/limits/limits.ts'
@@ -33,6 +33,11 @@ export interface Fact<T> {
   readonly keptMax: number
 }
 
+interface FactValues<T> {
+  get(key: string): T | undefined
+  set(key: string, value: T): unknown
+}
+
 /** Reads and hashes a file and computes a fact, off the main thread. Undefined if that fails; never rejects. */
 export type ReadLarge<T> = (path: string) => Promise<(FileContent & { readonly scan: T }) | undefined>
 
@@ -45,11 +50,11 @@ export class PathTable extends Reads {
   readonly #files: SyncFiles
   readonly #clock: Clock
   #folders: Folders
-  #entries = new AgingMap<string, Entry>(INCLUDE_PATHS_MAX / 2)
+  #entries = lruCache<string, Entry>(INCLUDE_PATHS_MAX)
   /** Saved entries that have not been used yet. */
   #saved = new Map<string, SavedEntry<unknown>>()
   /** By digest and argument. */
-  readonly #facts = new Map<Fact<unknown>, AgingMap<string, unknown>>()
+  readonly #facts = new Map<Fact<unknown>, FactValues<unknown>>()
   #reads = 0
   /** How often `fact` has had to do its work. */
   factsComputed = 0
@@ -74,7 +79,7 @@ export class PathTable extends Reads {
   forget(): void {
     this.#changedIn = this.changedIn
     this.#folders = new Folders({ files: this.#files, clock: this.#clock })
-    this.#entries = new AgingMap(INCLUDE_PATHS_MAX / 2)
+    this.#entries = lruCache(INCLUDE_PATHS_MAX)
     this.#saved.clear()
     this.#facts.clear()
   }
@@ -269,8 +274,10 @@ export class PathTable extends Reads {
     return getOrInsert(entry.tasks, key, run) as Promise<T>
   }
 
-  #valuesOf<T>(fact: Fact<T>): AgingMap<string, T> {
-    return getOrInsert(this.#facts, fact, ({ keptMax }) => new AgingMap(keptMax / 2)) as AgingMap<string, T>
+  #valuesOf<T>(fact: Fact<T>): FactValues<T> {
+    return getOrInsert(this.#facts, fact, ({ keptMax }) =>
+      lruCache<string, NonNullable<unknown>>(keptMax),
+    ) as FactValues<T>
   }
 
   /** Undefined if `read` fails, or the file changes meanwhile. A build that begins meanwhile reads it again. */

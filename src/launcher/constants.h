@@ -113,6 +113,7 @@
 #define WRAPPED_BUILD_TOOL_NAMES {"make", "gmake", "ninja", "meson", "cargo", "rustup", NULL}
 #define COMMAND_STARTER_NAMES {"make", "gmake", "remake", "ninja", "ninja-build", "samu", NULL}
 #define DRIVER_MARKERS {"executing gcc version", "Clang Integrated Assembler", NULL}
+#define LAUNCHER_OPTIONS {{"--no-remote", "HG_REMOTE", "off"}, {"--no-cache", "HG_CACHE", "off"}, {"--recache", "HG_CACHE", "replace"}, {"--cache-commands", "HG_CACHE_COMMANDS", "on"}, {"--shared-debug-info", "HG_DEBUG_INFO", "shared"}, {"--compatible", "HG_COMPATIBLE", "on"}, {"--no-fallback", "HG_FALLBACK", "off"}, {"--quiet", "HG_QUIET", "1"}, {"-q", "HG_QUIET", "1"}, {"-v", "HG_VERBOSE", "1"}, {"--verbose", "HG_VERBOSE", "1"}}
 enum launcher_frame { HELLO = 1, QUERY = 2, EXITED = 3, OUTPUT = 4, FAILED = 5, BUILD = 6, GAVE_UP = 7, STATS = 8 };
 enum agent_frame { RUN = 65, EXEC = 66, WRITE = 67, DATA = 68, COMMIT = 69, TEMPORARY = 70, PRINT = 71, EXIT = 72, KILL = 73, KEEPALIVE = 74, ANSWER = 75, COPY = 76, COMPARE = 77, SHOW = 78, FLUSH = 79, STAT = 80 };
 enum part_state { PART_UNCHECKED = 0, PART_PENDING = 1, PART_READY = 2 };

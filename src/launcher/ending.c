@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -11,11 +10,9 @@
 #include "agent-socket.h"
 #include "children.h"
 #include "fatal.h"
-#include "files.h"
 #include "find-compiler.h"
 #include "local-slot.h"
 #include "signals.h"
-#include "switches.h"
 #include "text.h"
 
 static const struct call *call;
@@ -30,22 +27,8 @@ void replace_fallback(char **argv) {
   call = &changed;
 }
 
-void clean_up(void) {
-  kill_children();
-  drop_files();
-  remove_temporaries();
-}
-
 void compile_locally(enum fallback_reason why) {
-  clean_up();
-  if (strcmp(call->compiler, NO_COMPILER) == 0)
-    fatal(EXIT_FAILURE, "try again, and see `hybridgrid node logs`",
-          "lost the connection to the local node; nothing was built for %s", getenv(TARGET_VARIABLE));
-  if (is_off(getenv("HG_FALLBACK")))
-    fatal(EXIT_NO_FALLBACK, FALLBACK_MESSAGES[why].hint, "%s", FALLBACK_MESSAGES[why].error);
-  if (call->announces_place && getenv("HG_QUIET") == NULL) {
-    dprintf(STDERR_FILENO, "[local %s] %s\n", FALLBACK_MESSAGES[why].place, FALLBACK_MESSAGES[why].error);
-  }
+  prepare_fallback(call, why);
   take_local_slot(call->args);
   exec_compiler();
 }

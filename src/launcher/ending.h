@@ -35,9 +35,6 @@ _Noreturn void exit_with_code(int code);
 /* Exits as a child did: with its exit code or by its signal. */
 _Noreturn void exit_with_status(int wait_status);
 
-/* Kills children and removes temporary files. Safe in a signal handler while the launcher waits. */
-void clean_up(void);
-
 /* Sets the command that runs in place of the compiler if the agent is lost. */
 void replace_fallback(char **argv);
 

@@ -5,16 +5,12 @@
 #include <unistd.h>
 
 #include "compiler-name.h"
+#include "constants.h"
 #include "text.h"
 
 static const struct {
   const char *option, *variable, *value;
-} OPTIONS[] = {
-    {"--no-remote", "HG_REMOTE", "off"}, {"--no-cache", "HG_CACHE", "off"}, {"--no-fallback", "HG_FALLBACK", "off"},
-    {"--quiet", "HG_QUIET", "1"},        {"-v", "HG_VERBOSE", "1"},         {"--recache", "HG_CACHE", "replace"},
-    {"--compatible", "HG_COMPATIBLE", "on"}, {"--shared-debug-info", "HG_DEBUG_INFO", "shared"},
-    {"--cache-commands", "HG_CACHE_COMMANDS", "on"},
-};
+} OPTIONS[] = LAUNCHER_OPTIONS;
 enum { OPTION_COUNT = sizeof OPTIONS / sizeof *OPTIONS };
 
 static int option_of(const char *arg) {

@@ -14,6 +14,7 @@
 #include "agent-socket.h"
 #include "descriptors.h"
 #include "constants.h"
+#include "fallback.h"
 #include "monotonic.h"
 #include "signals.h"
 #include "text.h"
@@ -113,16 +114,6 @@ static bool lock_any(int fd, int count) {
     if (lock_slot(fd, slot)) return true;
   }
   return false;
-}
-
-/* Queries and piped compiles need no slot: they could deadlock waiting for the compiler that feeds them. */
-static bool needs_no_slot(char *const *args) {
-  bool names_file = false;
-  for (; *args != NULL; args++) {
-    if (strcmp(*args, "-") == 0 || strcmp(*args, "-E") == 0) return true;
-    names_file |= (*args)[0] != '-';
-  }
-  return !names_file;
 }
 
 /* Returns false if the agent is heard from first. */

@@ -2,7 +2,7 @@ import { opendir } from 'node:fs/promises'
 import type { BuildStarter } from '../agent/build-launcher.ts'
 import { withDeadline } from '../base/async/deadline.ts'
 import type { Clock } from '../base/clock.ts'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { errnoOf } from '../base/errors.ts'
 import { seesAll } from '../base/files/path-states.ts'
 import type { CacheMaintenance } from '../cache/cache.ts'
@@ -248,7 +248,7 @@ function field(args: unknown, name: string): unknown {
 const HINTS_MAX = 32
 
 function hintsShownOnce(): (args: unknown) => { readonly isNew: boolean } {
-  const shown = new AgingMap<string, true>(HINTS_MAX)
+  const shown = lruCache<string, true>(HINTS_MAX)
   return (args) => {
     const hint = text(args, 'hint')
     const isNew = hint !== undefined && shown.get(hint) === undefined

@@ -1,5 +1,5 @@
 import type { Clock } from '../base/clock.ts'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { PEERS_MAX } from '../base/limits/limits.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
@@ -17,7 +17,7 @@ export function recordJoinTimes(
   { clock, peers }: JoinTimesComponents,
   startedAt: number,
 ): (peer: PeerId) => number | undefined {
-  const joins = new AgingMap<PeerId, { readonly startedAt: number; readonly afterMs: number }>(PEERS_MAX)
+  const joins = lruCache<PeerId, { readonly startedAt: number; readonly afterMs: number }>(PEERS_MAX)
   peers.subscribe({
     joined: (peer) => {
       const announcement = peers.get(peer)?.announcement

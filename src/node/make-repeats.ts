@@ -156,7 +156,6 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts, shared: Sha
       if (emptyAt - tidiedAt < LOOK_EVERY_MS.idle) continue
       tidiedAt = emptyAt
       reports.tidy()
-      if (!parts.loadInterest.isActive) await shared.localStore.blobs.rest()
     }
   }
 

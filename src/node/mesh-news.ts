@@ -1,7 +1,6 @@
-import { encode } from 'cborg'
-import { fields, list, text } from '../base/data/shape.ts'
-import { SavedState, type SavedStateComponents } from '../base/state/saved-state.ts'
-import { decodeAs } from '../protocols/cbor.ts'
+import { text } from '../base/data/shape.ts'
+import type { SavedStateComponents } from '../base/state/saved-state.ts'
+import { SavedMap } from '../cache/saved-map.ts'
 import type { UnreachedPeer } from '../status/unreached.ts'
 
 export interface MeshNewsComponents extends SavedStateComponents {
@@ -17,28 +16,24 @@ const TOLD_MAX = 1_024
 const NAMES_SHOWN = 5
 const UPGRADE = 'upgrade'
 
-const isSaved = fields({ told: list(text, TOLD_MAX) })
-
 /** What a build's summary says about who is a member. Machines that have not joined are named only once. */
 export class MeshNews {
   readonly #components: MeshNewsComponents
-  readonly #saved: SavedState
   /** Peer ids, and `UPGRADE`. */
-  #told: readonly string[]
+  readonly #told: SavedMap<string>
 
   constructor(components: MeshNewsComponents) {
     this.#components = components
-    this.#told = decodeAs(isSaved, components.file.read())?.told ?? []
-    this.#saved = new SavedState(components, () => encode({ told: this.#told }))
+    this.#told = new SavedMap(components, { shape: text, keyOf: (id) => id, max: TOLD_MAX, field: 'told' })
   }
 
   /** Returns the lines for a summary. */
   take(): readonly string[] {
     const { unreached, hasMembers, joins } = this.#components
     const heard = unreached()
-    const unnamed = heard.filter(({ reason, id = '' }) => reason === 'other-key' && !this.#told.includes(id))
+    const unnamed = heard.filter(({ reason, id = '' }) => reason === 'other-key' && this.#told.get(id) === undefined)
     const nearby = unnamed.length > 0 && !hasMembers() ? unnamed : []
-    this.#note(nearby.map(({ id = '' }) => id))
+    for (const { id = '' } of nearby) this.#told.set(id)
     return [
       ...joins.splice(0),
       ...this.takeUpgrade(),
@@ -49,9 +44,9 @@ export class MeshNews {
 
   /** Says once whom to invite after a mesh without a key has fallen apart. */
   takeUpgrade(): readonly string[] {
-    const names = this.#told.includes(UPGRADE) ? [] : this.#components.formerPeers()
+    const names = this.#told.get(UPGRADE) ? [] : this.#components.formerPeers()
     if (names.length === 0) return []
-    this.#note([UPGRADE])
+    this.#told.set(UPGRADE)
     return [
       `every mesh now has a key, so these machines and their cached results are no longer used: ${listed(names)}; ` +
         'run `hg mesh invite` on one machine, and `hg mesh join CODE` on each of the others that you trust',
@@ -59,13 +54,7 @@ export class MeshNews {
   }
 
   flush(): Promise<void> {
-    return this.#saved.flush()
-  }
-
-  #note(told: readonly string[]): void {
-    if (told.length === 0) return
-    this.#told = [...this.#told, ...told].slice(-TOLD_MAX)
-    this.#saved.changed()
+    return this.#told.flush()
   }
 }
 

@@ -6,7 +6,7 @@ import type { Logger } from '../base/log.ts'
 import { stateFile } from '../base/state/state-files.ts'
 import type { Cache } from '../cache/cache.ts'
 import type { ResultRules } from '../cache/result-rules.ts'
-import { storedPeerNames } from '../scheduler/peers/provenance.ts'
+import { storedPeerNames } from '../scheduler/peers/peer-names.ts'
 
 export interface OpenMeshUpgradeComponents {
   readonly log: Logger

@@ -48,8 +48,6 @@ export const CACHE_REPLY = union('status', {
   ended: NO_FIELDS,
 })
 export type CacheReply = Decoded<typeof CACHE_REPLY>
-/** A reply to `find`. */
-export type FindReply = Extract<CacheReply, { status: keyof typeof FIND_REPLIES }>
 
 /** Precedes the outputs of an offered result. */
 export const OUTPUTS_HEADER = map({ sentBytes })

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { type Call, callOf } from '../execution/calls/call.ts'
 import type { Privacy } from '../execution/privacy/privacy.ts'
 import { Dependencies } from '../inputs/dependencies.ts'
@@ -18,7 +18,7 @@ const ENVIRONMENTS_MAX = 64
 /** Works out what a record says about a call's environment. Most calls of a build have the same, and read it alike. */
 export class CallEnvironments {
   readonly #privacy: Pick<Privacy, 'destinationVariables'>
-  readonly #known = new AgingMap<string, RecordedEnvironment>(ENVIRONMENTS_MAX / 2)
+  readonly #known = lruCache<string, RecordedEnvironment>(ENVIRONMENTS_MAX)
 
   constructor({ privacy }: { readonly privacy: Pick<Privacy, 'destinationVariables'> }) {
     this.#privacy = privacy

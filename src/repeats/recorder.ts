@@ -3,7 +3,7 @@ import { Batcher } from '../base/async/batcher.ts'
 import { pause } from '../base/async/repeat.ts'
 import { RunningTasks } from '../base/async/running-tasks.ts'
 import { nextTurn } from '../base/clock.ts'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { asBuffer } from '../base/data/bytes.ts'
 import type { Sha256Hex } from '../base/data/digest.ts'
 import { messageOf } from '../base/errors.ts'
@@ -70,7 +70,7 @@ export class Recorder implements Pick<CallRecorder, 'served' | 'openSet'> {
   readonly #components: RecorderComponents & OpenSetComponents
   /** By the record's name, the oldest first. */
   readonly #waiting = new Map<Sha256Hex, Waiting>()
-  readonly #usedOnce = new AgingMap<Sha256Hex, true>(WAITING_MAX)
+  readonly #usedOnce = lruCache<Sha256Hex, true>(WAITING_MAX)
   /** Where each source has options of its own, no set has a pack. */
   readonly #opening = new LookupThrottle()
   readonly #tasks = new RunningTasks()

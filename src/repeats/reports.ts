@@ -102,10 +102,12 @@ export class Reports {
     const fd = ifThere(() => openSync(temporary, 'w+', 0o600))
     if (fd === undefined) return
     const file = { fd, offset: OFFSET_DIGITS + 1 }
-    if (saveOffset(file) && ifThere(() => renameSync(temporary, this.#path) ?? true)) {
+    try {
+      if (!saveOffset(file)) throw new Error('the disk is full')
+      renameSync(temporary, this.#path)
       this.#previous = this.#current
       this.#current = file
-    } else {
+    } catch {
       closeSync(fd)
       ifThere(() => rmSync(temporary))
     }

@@ -1,4 +1,4 @@
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { messageOf } from '../base/errors.ts'
 import { TOOLCHAINS_MAX } from '../base/limits/limits.ts'
 import type { Logger } from '../base/log.ts'
@@ -22,7 +22,7 @@ export interface OwnInventoriesComponents extends InventoryComponents {
 /** Makes the inventories of this machine's compilers when a worker first asks, and again when one of their files changes. */
 export class OwnInventories {
   readonly #components: OwnInventoriesComponents
-  readonly #made = new AgingMap<string, Promise<MadeInventory | undefined>>(TOOLCHAINS_MAX)
+  readonly #made = lruCache<string, Promise<MadeInventory | undefined>>(TOOLCHAINS_MAX)
   /** Why a compiler cannot be shipped, by the path of its driver. */
   readonly failures = new Map<string, string>()
 

@@ -1,6 +1,6 @@
 import { repeat } from '../base/async/repeat.ts'
 import type { Clock } from '../base/clock.ts'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { messageOf } from '../base/errors.ts'
 import { DISK_RESERVE_BYTES } from '../base/limits/cache-limits.ts'
 import type { Logger } from '../base/log.ts'
@@ -79,7 +79,7 @@ const USE_SAVED_MS = 60_000
 export class ShippedToolchains {
   readonly #components: ShippedToolchainsComponents
   readonly #all = new Map<string, ShippedToolchain>()
-  readonly #retries = new AgingMap<string, Retry>(8 * KEPT_MAX)
+  readonly #retries = lruCache<string, Retry>(8 * KEPT_MAX)
   readonly #stopping = new AbortController()
   #subscriptions: readonly (() => void)[] = []
   #removingDistrusted: Promise<void> | undefined

@@ -2,7 +2,7 @@ import { open } from 'node:fs/promises'
 import { withDeadline } from '../base/async/deadline.ts'
 import { Slots } from '../base/async/slots.ts'
 import type { Clock } from '../base/clock.ts'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { getOrInsert } from '../base/collections/memoize.ts'
 import { compress } from '../protocols/compression.ts'
 import type { Mesh, MeshSession } from '../protocols/mesh.ts'
@@ -31,14 +31,14 @@ export interface ToolchainServerComponents {
 export const TRANSFER_SILENCE_MS = 30_000
 /** Files that are sent at once. Further requests wait their turn. */
 const SENDS_MAX = 8
-/** Workers fetch the same files at about the same time, so between this many and twice as many chunks are kept. */
+/** Workers fetch the same files at about the same time, so this many chunks are kept. */
 const CHUNKS_KEPT = 32
 
 /** Sends inventories and toolchain files to peers. Spec: docs/protocols/toolchain.md */
 export class ToolchainServer {
   readonly #components: ToolchainServerComponents
   readonly #sends = new Slots(SENDS_MAX)
-  #chunks = new AgingMap<string, Promise<Uint8Array>>(CHUNKS_KEPT)
+  #chunks = lruCache<string, Promise<Uint8Array>>(CHUNKS_KEPT)
 
   constructor(components: ToolchainServerComponents) {
     this.#components = components
@@ -66,7 +66,7 @@ export class ToolchainServer {
       }
     } finally {
       slot.release()
-      if (this.#sends.used === 0) this.#chunks = new AgingMap(CHUNKS_KEPT)
+      if (this.#sends.used === 0) this.#chunks = lruCache(CHUNKS_KEPT)
     }
   }
 

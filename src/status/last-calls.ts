@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { ACTIONS_KNOWN_MAX } from '../base/limits/cache-limits.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import type { MissReason } from '../cache/miss-reason.ts'
@@ -19,7 +19,7 @@ type RecentMiss = Pick<CalledWith, 'result' | 'cwd' | 'output'> & { readonly mis
 
 /** Answers `hg why`: a file's last job in the history and, for a recent miss, what the cache holds now. */
 export function lastCalls({ jobs, history, cache }: LastCallsComponents): (name: string) => Promise<LastCall | null> {
-  const misses = new AgingMap<string, RecentMiss>(ACTIONS_KNOWN_MAX / 2)
+  const misses = lruCache<string, RecentMiss>(ACTIONS_KNOWN_MAX)
   jobs.subscribe((record, { result, cwd, output }) => {
     const { miss } = record
     if (miss !== undefined) misses.set(nameOf(record), { result, cwd, output, miss })

@@ -1,6 +1,6 @@
 import { withDeadline } from '../base/async/deadline.ts'
 import type { Clock } from '../base/clock.ts'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import type { Shape } from '../base/data/shape.ts'
 import { PEERS_MAX, STATUS_FORWARD_MS, STATUS_REQUEST_MAX_BYTES, STATUS_SERVE_MS } from '../base/limits/limits.ts'
 import {
@@ -35,7 +35,7 @@ const RETRY_AFTER_MS = 30_000
 /** Collects the build activity of the whole mesh by asking each node about its own builds. */
 export class MeshActivity {
   readonly #components: MeshActivityComponents
-  readonly #skipUntil = new AgingMap<PeerId, number>(PEERS_MAX)
+  readonly #skipUntil = lruCache<PeerId, number>(PEERS_MAX)
 
   constructor(components: MeshActivityComponents) {
     this.#components = components

@@ -1,7 +1,7 @@
 import { unlink } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../base/clock.ts'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { getOrInsert } from '../base/collections/memoize.ts'
 import { sha256 } from '../base/data/digest.ts'
 import { ANSWER_IN_BUILD_MS, ANSWER_OUTSIDE_BUILD_MS } from '../base/launcher/record-constants.ts'
@@ -62,7 +62,7 @@ export class AnswerChecks {
   readonly #components: AnswerChecksComponents
   #queryCount = 0
   /** For each build, how many queries had begun before its first call. */
-  readonly #builds = new AgingMap<string, number>(BUILDS_MAX)
+  readonly #builds = lruCache<string, number>(BUILDS_MAX)
 
   constructor(components: AnswerChecksComponents) {
     this.#components = components

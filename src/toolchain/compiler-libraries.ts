@@ -1,5 +1,5 @@
 import { basename, dirname, join, resolve } from 'node:path'
-import { hasText } from '../base/files/large-files.ts'
+import { hasText } from '../base/files/has-text.ts'
 import type { PathTable } from '../inputs/path-table.ts'
 import { disk } from '../inputs/reads.ts'
 import { type LoaderComponents, loadedLibraries } from './loaded-libraries.ts'

@@ -1,5 +1,5 @@
 import { delimiter, isAbsolute } from 'node:path'
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { sha256 } from '../base/data/digest.ts'
 import { QUERY_ANSWERS_MAX, QUERY_RETRY_MS } from '../base/limits/limits.ts'
 import { noting } from '../inputs/dependencies.ts'
@@ -80,7 +80,7 @@ export interface QueriesComponents extends AnswerChecksComponents {
 export class Queries {
   readonly #components: QueriesComponents
   readonly #checks: AnswerChecks
-  readonly #entries = new AgingMap<string, Entry<unknown>>(QUERY_ANSWERS_MAX / 2)
+  readonly #entries = lruCache<string, Entry<unknown>>(QUERY_ANSWERS_MAX)
 
   constructor(components: QueriesComponents) {
     this.#components = components

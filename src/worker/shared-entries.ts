@@ -1,4 +1,4 @@
-import { AgingMap } from '../base/collections/aging-map.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import { TREE_ENTRIES_MAX } from '../base/limits/limits.ts'
 import type { TreeEntry } from '../protocols/tree-entries.ts'
 
@@ -7,7 +7,7 @@ import type { TreeEntry } from '../protocols/tree-entries.ts'
  * in each of its sessions, and what follows from a file, such as its part of a key, is cached by object identity.
  */
 export function sharedEntries(): (entry: TreeEntry) => TreeEntry {
-  const byPath = new AgingMap<string, Extract<TreeEntry, { kind: 'file' }>>(TREE_ENTRIES_MAX / 2)
+  const byPath = lruCache<string, Extract<TreeEntry, { kind: 'file' }>>(TREE_ENTRIES_MAX)
   return (entry) => {
     if (entry.kind !== 'file') return entry
     const { path, digest, bytes, mtimeSeconds } = entry.file

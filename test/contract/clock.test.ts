@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { getEventListeners } from 'node:events'
 import { describe, test } from 'node:test'
 import { type Clock, systemClock } from '../../src/base/clock.ts'
 import { HostClock, SimClock } from '../sim/clock.ts'
@@ -43,11 +44,11 @@ function clockContract(name: string, make: () => { readonly clock: Clock; readon
       await drive(assert.rejects(clock.sleep(0, AbortSignal.abort(reason)), (error) => error === reason))
     })
 
-    test('an abort after the sleep changes nothing', async () => {
+    test('a sleep that has ended no longer listens to its signal', async () => {
       const { clock, drive } = make()
       const controller = new AbortController()
       await drive(clock.sleep(1, controller.signal))
-      controller.abort(new Error('nobody hears this'))
+      assert.deepEqual(getEventListeners(controller.signal, 'abort'), [])
     })
 
     test('a sleep of no time still lets others go first', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { after, before, suite, test } from 'node:test'
+import { afterEach, beforeEach, suite, test } from 'node:test'
 import { isCacheStatus } from '../../src/status/cache-listing.ts'
 import { describeResult } from '../lab/command.ts'
 import type { Host } from '../lab/host.ts'
@@ -22,15 +22,15 @@ const REJOINED_MS = 60_000
 suite('results of the mesh', { skip: labMissing() }, () => {
   let lab: Lab
   let project: string
-  before(async () => {
+  beforeEach(async () => {
     lab = createLab({ hosts: 3 })
     project = join(lab.shared, 'project')
     writeProject(project)
     await startMesh(lab.hosts, ...PATIENT)
   })
-  after(() => lab.destroy())
+  afterEach(() => lab.destroy())
 
-  test('what one machine built, the others build from the cache: the same objects, every compile a hit', async (t) => {
+  test('the other machines get all objects of a build from the cache', async (t) => {
     const [first, ...others] = lab.hosts as [Host, ...Host[]]
     const objects = await built(first)
     await flushNodes(...lab.hosts.map(({ home }) => home))
@@ -48,8 +48,10 @@ suite('results of the mesh', { skip: labMissing() }, () => {
     }
   })
 
-  test('a machine that lost its cache finds all at the others, though one of them is gone, too', async () => {
+  test('a machine that has lost its cache finds every result at a peer, even if another peer is off', async () => {
     const [, , host] = lab.hosts as [Host, Host, Host]
+    await built(lab.host(2))
+    await flushNodes(...lab.hosts.map(({ home }) => home))
     lab.host(1).powerOff()
     assert.equal((await host.run(['hg', 'node', 'stop'])).exitCode, 0)
     rmSync(join(host.home, 'cache'), { recursive: true })

@@ -25,7 +25,7 @@ suite('a build full of warnings', { skip: labMissing() || debianSourceMissing() 
   after(() => lab.destroy())
 
   for (const [reader, options] of READERS) {
-    test(`read by ${reader}: every word is as it is plainly, and no file is compiled twice`, async () => {
+    test(`read by ${reader}: prints the same diagnostics as a plain build, and compiles no file twice`, async () => {
       const plain = reader === 'a terminal' ? bench.reference : await (await bench.start([], options)).ended
       const build = () =>
         compilesDuring(lab.host(1), async () => {

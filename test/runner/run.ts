@@ -1,10 +1,9 @@
-import { spawn, spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { PACKAGES_CACHE } from '../../scripts/packages/npm-package.ts'
-import { RUNS_SLOW_TESTS } from '../lab/slow-tests.ts'
 import { installTogether, requirementsOf } from '../setup/install-test-packages.ts'
 import {
   describeInstallation,
@@ -16,7 +15,7 @@ import {
 import { watchInstalledFiles } from './installed-files.ts'
 import { withOwnCpuShare } from './own-cpu-share.ts'
 import { inOwnNetwork, ownNetworkMissing } from './own-network.ts'
-import { inShard, parseShard, rotatedBatches, runBatches } from './schedule.ts'
+import { inShard, parseShard, runBatches } from './schedule.ts'
 import { EXPECTED_SKIPS, type Output, skipsIn, unexpected } from './skips.ts'
 import { commandsOf, LEVELS, type Level, type LevelCommand, QUICK_LEVELS } from './test-levels.ts'
 import { headingOf, minutesOf, readTimes, saveTimes, type Time, timesIn } from './test-times.ts'
@@ -139,12 +138,12 @@ async function main(): Promise<number> {
   for (const { name, what } of others)
     console.log(`  ${name} (${what}): ${QUICK_LEVELS.includes(name) ? 'npm test' : `npm test -- ${name}, as root`}`)
   const hasOddSkips = reportSkips(results, unmet) && Boolean(process.env['HG_CHECK_SKIPS'])
-  if (reportTouched(touched()) || hasOddSkips) return 1
+  if (reportTouched(touched()) || hasOddSkips || leftOut.length > 0) return 1
   return results.length > 0 && results.every(({ ok }) => ok) && !failsRun(unmet, process.env) ? 0 : 1
 }
 
 function reportLeftOut(names: readonly string[]): void {
-  const heading = `Left out, because the time for starting them had run out (${names.length}):`
+  const heading = `✖ Left out, because the time for starting them had run out (${names.length}):`
   console.log(names.length === 0 ? 'No suite of this run was left out.' : ['', heading, ...names].join('\n'))
 }
 
@@ -177,14 +176,7 @@ function batchesOf(levels: readonly Level[]): readonly (readonly LevelCommand[])
   const { quick = [], slow = [] } = Object.groupBy(commandsOf(levels), ({ level }) =>
     QUICK_LEVELS.includes(level.name) ? 'quick' : 'slow',
   )
-  const own = inShard(slow, TIMES, parseShard(process.env['HG_TEST_SHARD']))
-  // The slow tests have commands that last longer than a batch, so those must start first.
-  return [quick, ...(RUNS_SLOW_TESTS ? [own] : rotatedBatches(own, TIMES, commitCount()))]
-}
-
-/** 0 outside a git checkout. */
-function commitCount(): number {
-  return Number(spawnSync('git', ['rev-list', '--count', 'HEAD'], { encoding: 'utf8' }).stdout ?? 0)
+  return [quick, inShard(slow, TIMES, parseShard(process.env['HG_TEST_SHARD']))]
 }
 
 /** What must have ended before any test starts a node. */

@@ -13,9 +13,6 @@ export interface Shard {
   readonly count: number
 }
 
-/** A fifth of a run is longer than its longest command, so the last batch still keeps all cores busy. */
-export const BATCHES = 5
-
 /** Parses a value of `HG_TEST_SHARD`, such as `2/3`. Without one, this machine runs everything. */
 export function parseShard(text: string | undefined): Shard {
   const [, index = 0, count = 0] = /^(\d{1,3})\/(\d{1,3})$/.exec(text || '1/1')?.map(Number) ?? []
@@ -26,13 +23,6 @@ export function parseShard(text: string | undefined): Shard {
 /** The commands of one shard. Each command is in exactly one, and all shards take about equally long. */
 export function inShard<T extends Named>(commands: readonly T[], times: Times, { index, count }: Shard): readonly T[] {
   return divide(commands, times, count)[index - 1] ?? []
-}
-
-/** Batches of about equal length. Another one comes last with each commit, so a slow machine leaves out other commands. */
-export function rotatedBatches<T extends Named>(commands: readonly T[], times: Times, commitCount: number): T[][] {
-  const batches = divide(commands, times, BATCHES)
-  const first = commitCount % BATCHES
-  return [...batches.slice(first), ...batches.slice(0, first)]
 }
 
 export interface RunBatchesInit {

@@ -60,6 +60,8 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   'clang-tidy-19': ['clang-tidy-19', BOTH],
   'clang-tidy-22': ['clang-tidy-22', INTEGRATION],
   '/usr/lib/llvm-19/include/clang/Driver/Options.inc': ['libclang-19-dev', INTEGRATION],
+  'clang-format-19': ['clang-format-19', INTEGRATION],
+  shellcheck: ['shellcheck', INTEGRATION],
   clazy: ['clazy', INTEGRATION],
   '/usr/share/doc/gcc-12-plugin-dev': ['gcc-12-plugin-dev', INTEGRATION],
   fakeroot: ['fakeroot', INTEGRATION],

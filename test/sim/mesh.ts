@@ -248,7 +248,8 @@ export class SimMesh implements Mesh {
   }
 
   #session(peer: PeerId, connection: Connection, id: number): SimSession {
-    const init = { peer, windowBytes: this.#windowBytes }
+    const other = this.#components.neighbours.get(peer) ?? this
+    const init = { peer, windowBytes: this.#windowBytes, peerWindowBytes: other.#windowBytes }
     const session = new SimSession(init, (word) =>
       this.#send(peer, { type: 'word', connection: connection.id, session: id, word }),
     )

@@ -9,6 +9,13 @@ export type SessionWord =
   | { readonly type: 'end' }
   | { readonly type: 'abort' }
 
+interface SimSessionInit {
+  readonly peer: PeerId
+  /** How much this end takes before it has read, and how much the other end does. */
+  readonly windowBytes: number
+  readonly peerWindowBytes?: number
+}
+
 /** One end of a simulated session: framed, in order, bounded, abortable. */
 export class SimSession implements MeshSession {
   readonly peer: PeerId
@@ -25,10 +32,10 @@ export class SimSession implements MeshSession {
   #peerEnded = false
   #lost: MeshError | undefined
 
-  constructor({ peer, windowBytes }: { peer: PeerId; windowBytes: number }, send: (word: SessionWord) => void) {
+  constructor({ peer, windowBytes, peerWindowBytes = windowBytes }: SimSessionInit, send: (word: SessionWord) => void) {
     this.peer = peer
     this.#windowBytes = windowBytes
-    this.#credit = windowBytes
+    this.#credit = peerWindowBytes
     this.#send = send
   }
 

@@ -1,24 +1,20 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BATCHES, inShard, parseShard, rotatedBatches, runBatches } from '../runner/schedule.ts'
+import { inShard, parseShard, runBatches } from '../runner/schedule.ts'
 import { commandsOf, LEVELS } from '../runner/test-levels.ts'
 import { headingOf, minutesOf, nextIndex, readTimes, timesIn } from '../runner/test-times.ts'
 
 const COMMANDS = commandsOf(LEVELS)
-/** Those of CI. The slow tests are not divided into batches. */
+/** Those of CI. */
 const TIMES = readTimes(false)
 
 const namesOf = (commands: readonly { name: string }[]) => commands.map(({ name }) => name).sort()
 
-/** Runs one commit's batches on a machine that has time to start only so many commands. */
-async function runUpTo(count: number, commitCount: number) {
+/** Runs all commands on a machine that has time to start only so many commands. */
+async function runUpTo(count: number) {
   const started: { name: string }[] = []
   const init = { times: TIMES, slots: 3, isLate: () => started.length >= count }
-  const leftOut = await runBatches(
-    rotatedBatches(COMMANDS, TIMES, commitCount),
-    async (each) => started.push(each),
-    init,
-  )
+  const leftOut = await runBatches([COMMANDS], async (each) => started.push(each), init)
   return { started: namesOf(started), leftOut: namesOf(leftOut) }
 }
 
@@ -35,20 +31,13 @@ test('one machine runs everything unless a shard is named, and a mistyped shard 
 })
 
 test('a machine with enough time runs every command once', async () => {
-  assert.deepEqual(await runUpTo(Number.POSITIVE_INFINITY, 7), { started: namesOf(COMMANDS), leftOut: [] })
+  assert.deepEqual(await runUpTo(Number.POSITIVE_INFINITY), { started: namesOf(COMMANDS), leftOut: [] })
 })
 
-test('a slow machine names what it leaves out, and runs that with the next commit', async () => {
-  for (let commitCount = 0; commitCount < BATCHES; commitCount++) {
-    const { started, leftOut } = await runUpTo(COMMANDS.length - 20, commitCount)
-    assert.equal(leftOut.length, 20)
-    assert.deepEqual([...started, ...leftOut].sort(), namesOf(COMMANDS))
-    const next = await runUpTo(COMMANDS.length - 20, commitCount + 1)
-    assert.deepEqual(
-      leftOut.filter((name) => next.leftOut.includes(name)),
-      [],
-    )
-  }
+test('a slow machine names what it leaves out', async () => {
+  const { started, leftOut } = await runUpTo(COMMANDS.length - 20)
+  assert.equal(leftOut.length, 20)
+  assert.deepEqual([...started, ...leftOut].sort(), namesOf(COMMANDS))
 })
 
 test('the times in a log start the busiest command beside the one that waits longest', () => {

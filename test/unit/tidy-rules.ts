@@ -68,7 +68,7 @@ export const READ_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/toolchain/toolchain-registry.ts': "searches the node's own PATH, and makes a table where there is no node",
   'src/tools/cc/client.ts': "warms up the compilers in the node's own PATH",
   'src/tools/cc/compatible/start-qualification.ts': "probes compilers in the node's own environment",
-  'src/tools/cc/includes/scan-thread.ts': 'reads for the table, in another thread',
+  'src/tools/cc/includes/scan-tasks.ts': 'reads for the table, in another thread',
   'src/tools/cc/make-components.ts': "compares the node's drives with each call's",
   'src/tools/cc/option-allowlist/option.ts': "reads a variable of the node's own, which only tests set",
   'src/tools/cc/sharing/': 'gives advice',

@@ -1,5 +1,5 @@
 import type { Clock } from '../clock.ts'
-import { AgingMap } from './aging-map.ts'
+import { lruCache } from './lru-cache.ts'
 
 /** The value of `key` in a map of any kind. A missing value is made and stored. */
 export function getOrInsert<K, V>(
@@ -23,9 +23,12 @@ export function memoizeFor<T>(clock: Pick<Clock, 'now'>, ms: number, make: () =>
   }
 }
 
-/** Caches the results of a pure function for at least the last `count` arguments. */
-export function memoize<K, V extends NonNullable<unknown>>(derive: (key: K) => V, count: number): (key: K) => V {
-  const known = new AgingMap<K, V>(count)
+/** Caches the results of a pure function for the last `count` arguments. */
+export function memoize<K extends NonNullable<unknown>, V extends NonNullable<unknown>>(
+  derive: (key: K) => V,
+  count: number,
+): (key: K) => V {
+  const known = lruCache<K, V>(count)
   return (key) => getOrInsert(known, key, derive)
 }
 

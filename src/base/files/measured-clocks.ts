@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
 import type { Clock } from '../clock.ts'
-import { AgingMap } from '../collections/aging-map.ts'
+import { lruCache } from '../collections/lru-cache.ts'
 import { FINE_GRANULE_MS, isUnchangedSince, TIMESTAMP_GRANULE_MS } from './settled.ts'
 import type { StatTrust } from './stat-trust.ts'
 import type { FileClocks, FileStat, SyncFiles } from './sync-files.ts'
@@ -26,7 +26,7 @@ const DEVICES_MAX = 256
  */
 export class MeasuredClocks implements FileClocks {
   readonly #components: MeasuredClocksComponents
-  readonly #byDevice = new AgingMap<number, Measurement>(DEVICES_MAX)
+  readonly #byDevice = lruCache<number, Measurement>(DEVICES_MAX)
   #greatestLagMs = 0
 
   constructor(components: MeasuredClocksComponents) {

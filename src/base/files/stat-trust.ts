@@ -1,5 +1,5 @@
 import type { Clock } from '../clock.ts'
-import { AgingMap } from '../collections/aging-map.ts'
+import { lruCache } from '../collections/lru-cache.ts'
 import { type FileSystemKind, fileSystemKind, isTimeOfKernel } from './file-systems.ts'
 
 export interface StatTrustComponents {
@@ -27,7 +27,7 @@ export class StatTrust {
   /** Asked again in each build and every few seconds, because another file system may get the same device number. */
   readonly #kinds = new Map<number, FileSystemKind>()
   #kindsSince = Number.NEGATIVE_INFINITY
-  readonly #builds = new AgingMap<string, true>(BUILDS_MAX)
+  readonly #builds = lruCache<string, true>(BUILDS_MAX)
   #callsWithoutBuild = 0
   #period = { number: 0, beganAt: Number.NEGATIVE_INFINITY }
   #compilerPeriod = this.#period

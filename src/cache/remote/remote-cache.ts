@@ -1,7 +1,7 @@
 import { withDeadline } from '../../base/async/deadline.ts'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import { LOOKUP_WAIT_MAX_MS } from '../../base/limits/cache-limits.ts'
 import {
@@ -69,9 +69,9 @@ export class RemoteCache {
   /** Keys that wait to be prefetched, in the expected order of use. */
   readonly #wanted = new Set<ActionKey>()
   /** Keys that were prefetched, and whether that has brought a result which nobody has used yet. */
-  readonly #prefetched = new AgingMap<ActionKey, boolean>(STORAGE_KEYS_MAX / 2)
+  readonly #prefetched = lruCache<ActionKey, boolean>(STORAGE_KEYS_MAX)
   /** What this node has uploaded, without the contents, in case a producer turns out to be faulty. */
-  readonly #uploaded = new AgingMap<ActionKey, readonly [ActionKey, ActionResult]>(STORAGE_KEYS_MAX / 2)
+  readonly #uploaded = lruCache<ActionKey, readonly [ActionKey, ActionResult]>(STORAGE_KEYS_MAX)
   readonly #tasks = new RunningTasks()
   readonly #unsubscribe: () => void
   #downloaded = 0

@@ -1,5 +1,5 @@
 import { RunningTasks } from '../../base/async/running-tasks.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { sha256 } from '../../base/data/digest.ts'
 import { STORAGE_KEYS_MAX } from '../../base/limits/storage-limits.ts'
 import { SavedState, type SavedStateComponents } from '../../base/state/saved-state.ts'
@@ -58,7 +58,7 @@ export class Storages {
   /** Those of closed or failing connections and of earlier nodes. A key stays listed until it is settled. */
   #unsent: readonly UnsentUploads[]
   /** Each place with a key that needs no upload to it, so that repeated hits cost no requests. */
-  readonly #settled = new AgingMap<string, true>(STORAGE_KEYS_MAX / 2)
+  readonly #settled = lruCache<string, true>(STORAGE_KEYS_MAX)
   #isStopped = false
 
   constructor(components: StoragesComponents, { meshKeyDigest }: { readonly meshKeyDigest: string | undefined }) {

@@ -1,4 +1,7 @@
+import { availableParallelism } from 'node:os'
 import { crc32 } from 'node:zlib'
+import { moduleBeside, ThreadPool } from '../../base/async/thread-pool.ts'
+import { type LruCache, lruCache } from '../../base/collections/lru-cache.ts'
 import { checksums } from '../../base/data/checksums.ts'
 import type { StoredContent } from '../../base/data/content.ts'
 import {
@@ -8,9 +11,18 @@ import {
   BLOBS_RECENT_MAX_BYTES,
 } from '../../base/limits/cache-limits.ts'
 import { type BlobDigest, blobDigest } from '../digest.ts'
-import { BlobThreads } from './blob-threads.ts'
+import type * as tasks from './blob-tasks.ts'
 import { type CacheFile, pathOf } from './cache-file.ts'
 import type { CacheFiles, CacheFilesInit } from './cache-files.ts'
+
+/** More threads than this would wait for the disk or the main thread. */
+export const BLOB_THREADS_MAX = Math.min(availableParallelism(), 4)
+
+const threads = new ThreadPool<typeof tasks>({
+  filename: moduleBeside(import.meta, 'blob-tasks'),
+  maxThreads: BLOB_THREADS_MAX,
+  idleTimeout: 2_000,
+})
 
 /** A content-addressed store on disk. Contents are verified before use, and corrupt blobs are reported as missing. */
 export interface BlobStore {
@@ -54,10 +66,8 @@ export interface PackedBlobs {
   writePacked(
     results: readonly (readonly [outputs: readonly Output[], packed: Uint8Array])[],
   ): Promise<readonly boolean[]>
-  /** The reverse. Undefined for a result with a blob that is missing or corrupt, and if no thread can be started. */
+  /** The reverse. Undefined for a result with a blob that is missing or corrupt. */
   readPacked(results: readonly (readonly Output[])[]): Promise<readonly (Uint8Array | undefined)[]>
-  /** Ends the threads that have done so. */
-  rest(): Promise<void>
 }
 
 interface Output {
@@ -82,7 +92,6 @@ const UNHELD_SHARE_MAX = 1 / 32
 
 /** Blobs stored on disk. */
 export class DiskBlobs implements BlobStore, PackedBlobs {
-  readonly #threads = new BlobThreads()
   readonly #files: CacheFiles
   readonly #recent = new RecentBlobs({ maxBytes: BLOBS_RECENT_MAX_BYTES, blobMaxBytes: BLOB_RECENT_MAX_BYTES })
   readonly #handedOut = new WeakSet<CacheFile>()
@@ -126,7 +135,7 @@ export class DiskBlobs implements BlobStore, PackedBlobs {
       file: this.has(digest) ? undefined : paths.pop(),
     })
     const batch = results.map(([outputs, packed]) => ({ packed, outputs: outputs.map(withFile) }))
-    const crcs = await this.#threads.unpack(batch)
+    const crcs = await threads.run('unpack', batch)
     const adopting = batch.map(async ({ outputs }, at) => {
       let isStored = crcs[at] !== undefined
       for (const [index, { digest, bytes: length, file: temporary }] of (isStored ? outputs : []).entries()) {
@@ -150,11 +159,12 @@ export class DiskBlobs implements BlobStore, PackedBlobs {
       return { bytes, digest: isVerified ? undefined : digest, file: `${this.folder}/${blobPath(digest)}` }
     }
     const release = this.hold(results.flat().map(({ digest }) => digest))
-    return this.#threads.pack(results.map((outputs) => outputs.map(withFile))).finally(release)
-  }
-
-  rest(): Promise<void> {
-    return this.#threads.stop()
+    return threads
+      .run(
+        'pack',
+        results.map((outputs) => outputs.map(withFile)),
+      )
+      .finally(release)
   }
 
   file(digest: BlobDigest): string | undefined {
@@ -252,19 +262,15 @@ interface RecentBlobsInit {
 /** An in-memory LRU cache of blobs, which saves disk reads. */
 export class RecentBlobs {
   readonly #init: RecentBlobsInit
-  readonly #blobs = new Map<BlobDigest, Uint8Array>()
-  #bytes = 0
+  readonly #blobs: LruCache<BlobDigest, Uint8Array>
 
   constructor(init: RecentBlobsInit) {
     this.#init = init
+    this.#blobs = lruCache(init.maxBytes, ({ length }) => Math.max(length, init.maxBytes / BLOBS_RECENT_MAX))
   }
 
   get(digest: BlobDigest): Uint8Array | undefined {
-    const bytes = this.#blobs.get(digest)
-    if (bytes === undefined) return undefined
-    this.#blobs.delete(digest)
-    this.#blobs.set(digest, bytes)
-    return bytes
+    return this.#blobs.get(digest)
   }
 
   /** Caches bytes that have just been verified against their digest. */
@@ -273,12 +279,6 @@ export class RecentBlobs {
     // A view would keep its whole underlying buffer alive. Decompression leaves one spare byte.
     const own = bytes.length + 1 >= bytes.buffer.byteLength ? bytes : new Uint8Array(bytes)
     this.#blobs.set(digest, own)
-    this.#bytes += own.length
-    for (const [oldest, { length }] of this.#blobs) {
-      if (this.#bytes <= this.#init.maxBytes && this.#blobs.size <= BLOBS_RECENT_MAX) return
-      this.#blobs.delete(oldest)
-      this.#bytes -= length
-    }
   }
 }
 

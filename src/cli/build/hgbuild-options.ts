@@ -15,6 +15,8 @@ interface BuildOption {
   /** The variable's value, for an option that takes no argument. */
   readonly value?: string
   readonly argument?: { readonly name: string; readonly parse: (value: string, cwd: string) => string | undefined }
+  /** Set if the native launcher can apply it to a compiler call without starting Node.js. */
+  readonly inLauncher?: true
   /** Markdown, for the manual and the man page. `--help` shows its first sentence. */
   readonly help: string
 }
@@ -23,30 +25,35 @@ interface BuildOption {
 export const OPTIONS: readonly BuildOption[] = [
   {
     names: ['--no-remote'],
+    inLauncher: true,
     variable: 'HG_REMOTE',
     value: 'off',
     help: 'Compile on this machine only, and [send nothing](usage.md#local-only-projects) to other machines. The local cache still works.',
   },
   {
     names: ['--no-cache'],
+    inLauncher: true,
     variable: 'HG_CACHE',
     value: 'off',
     help: 'Compile every file, even if the cache has its result.',
   },
   {
     names: ['--recache'],
+    inLauncher: true,
     variable: 'HG_CACHE',
     value: 'replace',
     help: 'Compile every file, and [replace its cached result](cache.md#removing-a-wrong-result) in the whole mesh. Use it if you suspect that a cached result is wrong.',
   },
   {
     names: ['--cache-commands'],
+    inLauncher: true,
     variable: 'HG_CACHE_COMMANDS',
     value: 'on',
     help: 'Also cache the [other commands](commands.md) of make and ninja, such as libtool, generators and Fortran compilers. It works only on Linux.',
   },
   {
     names: ['--shared-debug-info'],
+    inLauncher: true,
     // Not HG_SHARED_DEBUG_INFO: a node that this build starts inherits that, and later builds have not opted in.
     variable: 'HG_DEBUG_INFO',
     value: 'shared',
@@ -60,6 +67,7 @@ export const OPTIONS: readonly BuildOption[] = [
   },
   {
     names: ['--compatible'],
+    inLauncher: true,
     variable: 'HG_COMPATIBLE',
     value: 'on',
     help: 'Also use machines that have [another build of the same major version of clang](compatible.md), whose objects are valid but not the same as local ones. This is how Linux machines help a Mac.',
@@ -72,6 +80,7 @@ export const OPTIONS: readonly BuildOption[] = [
   },
   {
     names: ['--no-fallback'],
+    inLauncher: true,
     variable: 'HG_FALLBACK',
     value: 'off',
     help: 'Fail with exit code 111 if no other machine can compile a file, instead of compiling it locally. This is meant for tests.',
@@ -108,12 +117,14 @@ export const OPTIONS: readonly BuildOption[] = [
   },
   {
     names: ['--quiet', '-q'],
+    inLauncher: true,
     variable: 'HG_QUIET',
     value: '1',
     help: "Hide the messages of `hgbuild` itself, including the summary. The build's own output stays.",
   },
   {
     names: ['-v', '--verbose'],
+    inLauncher: true,
     variable: 'HG_VERBOSE',
     value: '1',
     help: 'Print more about the node and about where a single compile ran.',

@@ -128,5 +128,10 @@ function isThere(path: string): boolean {
 }
 
 function isAllowed(path: string, mode: number): boolean {
-  return ifThere(() => accessSync(path, mode) ?? true) ?? false
+  try {
+    accessSync(path, mode)
+    return true
+  } catch {
+    return false
+  }
 }

@@ -1,4 +1,4 @@
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 
 /** Why a command of make or ninja has run although `--cache-commands` was on. */
@@ -65,7 +65,7 @@ export const UNCACHED_COMMANDS_MAX = 20
 
 /** Counts the commands of recent builds. */
 export class CommandLog {
-  readonly #builds = new AgingMap<string, CommandTotals>(COMMANDS_BUILDS_MAX)
+  readonly #builds = lruCache<string, CommandTotals>(COMMANDS_BUILDS_MAX)
   readonly #listeners = new Set<CommandListener>()
 
   /** Calls `listener` whenever a build's totals have changed. */

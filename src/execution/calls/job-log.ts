@@ -1,4 +1,6 @@
 import { type CountedCause, countedCause, type LocalReason } from '../../action/local-reason.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
+import { getOrInsert } from '../../base/collections/memoize.ts'
 import { printable } from '../../base/data/printable.ts'
 import type { RecordFailure } from '../../base/launcher/record-constants.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
@@ -212,7 +214,7 @@ export class JobLog {
   /** The calls that are not counted yet. */
   readonly #pending = new Map<Promise<void>, PendingCall>()
   readonly #listeners = new Set<JobListener>()
-  readonly #builds = new Map<string, JobTotals>()
+  readonly #builds = lruCache<string, JobTotals>(BUILDS_MAX)
   readonly totals: JobTotals = newTotals()
   readonly commands = new CommandLog()
 
@@ -293,12 +295,7 @@ export class JobLog {
   }
 
   #build(id: string): JobTotals {
-    const totals = this.#builds.get(id) ?? newTotals()
-    this.#builds.delete(id) // The map is ordered by last use.
-    this.#builds.set(id, totals)
-    const oldest = this.#builds.keys().next()
-    if (this.#builds.size > BUILDS_MAX && !oldest.done) this.#builds.delete(oldest.value)
-    return totals
+    return getOrInsert(this.#builds, id, () => newTotals())
   }
 }
 

@@ -1,6 +1,6 @@
 import { type Dirent, existsSync, readdirSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert, memoize } from '../../base/collections/memoize.ts'
 import { statStamp } from '../../base/files/file-stamp.ts'
 import { ifThere } from '../../base/files/if-there.ts'
@@ -30,7 +30,7 @@ const wildcardTest = memoize((pattern: string) => {
 
 /** A file's words are kept while it is unchanged. */
 export class BuildFileCache {
-  readonly #files = new AgingMap<string, { readonly words: BuildFileWords; readonly bytes: number }>(
+  readonly #files = lruCache<string, { readonly words: BuildFileWords; readonly bytes: number }>(
     FILE_MAX_BYTES,
     ({ bytes }) => bytes,
   )

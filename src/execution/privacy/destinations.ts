@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { DESTINATION_VARIABLES, RESTORED_VARIABLE } from '../../base/launcher/build-variables.ts'
 import { chooseStorage, type OwnersStorage } from '../../cache/remote/storage-choice.ts'
@@ -45,8 +45,8 @@ const STORAGE_LABEL = 'HG_RECIPE_STORAGE'
 export class BuildDestinations {
   readonly #components: BuildDestinationsComponents
   readonly #init: BuildDestinationsInit
-  readonly #builds = new AgingMap<string, NamedDestinations>(BUILDS_MAX)
-  readonly #running = new AgingMap<string, { readonly cwd: string; readonly named: NamedDestinations }>(BUILDS_MAX)
+  readonly #builds = lruCache<string, NamedDestinations>(BUILDS_MAX)
+  readonly #running = lruCache<string, { readonly cwd: string; readonly named: NamedDestinations }>(BUILDS_MAX)
   readonly #ofCalls = new WeakMap<Call['env'], Destinations | 'other-mesh'>()
   /** The storages that a build and its calls have named, by their settings. Each was resolved at its first use. */
   readonly #resolved = new WeakMap<NamedDestinations, Map<string, BuildStorage>>()

@@ -1,6 +1,6 @@
 import { sep } from 'node:path'
 import { FOLDERS_MAX } from '../../action/tree-files.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { lazy, memoize } from '../../base/collections/memoize.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 import type { TreeShipment } from '../remote/shipment.ts'
@@ -12,7 +12,7 @@ import { MARKER_NAMES, type MarkerFiles, misspeltMarkers, resemblesMarker, syste
  */
 export class MarkerSearch {
   readonly #files: MarkerFiles
-  readonly #hasMisspelt = new AgingMap<string, boolean>(FOLDERS_MAX)
+  readonly #hasMisspelt = lruCache<string, boolean>(FOLDERS_MAX)
 
   constructor(files: MarkerFiles) {
     this.#files = files

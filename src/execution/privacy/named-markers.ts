@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import type { Logger } from '../../base/log.ts'
 import { programName } from '../../base/programs/program-name.ts'
 import { findParent } from '../../base/system/parent-processes.ts'
@@ -27,7 +27,7 @@ const REUSE_FACTOR = 100
 export class NamedMarkers {
   readonly #components: NamedMarkersComponents
   readonly #cache = new BuildFileCache()
-  readonly #searches = new AgingMap<string, { readonly search: BuildFileSearch; validUntil: number }>(SEARCHES_MAX)
+  readonly #searches = lruCache<string, { readonly search: BuildFileSearch; validUntil: number }>(SEARCHES_MAX)
 
   constructor(components: NamedMarkersComponents) {
     this.#components = components

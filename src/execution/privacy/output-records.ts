@@ -1,6 +1,6 @@
 import { basename } from 'node:path'
 import { HEADER } from '../../action/tree-files.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { statStamp } from '../../base/files/file-stamp.ts'
 import type { ExactStats } from '../../base/files/inodes.ts'
@@ -74,7 +74,7 @@ export class OutputRecords {
   readonly #reports: OutputRecordsComponents['reports']
   readonly #file: RecordFile<NotedOutput>
   readonly #running = new Map<InputFolders, readonly string[]>()
-  readonly #archives = new AgingMap<string, Archive>(ARCHIVES_MAX)
+  readonly #archives = lruCache<string, Archive>(ARCHIVES_MAX)
   #summary: OutputSummary | undefined
 
   constructor(components: OutputRecordsComponents) {

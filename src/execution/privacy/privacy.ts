@@ -1,6 +1,6 @@
 import { basename, dirname, join } from 'node:path'
 import type { InputTree, TreeFile } from '../../action/input-tree.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
@@ -104,9 +104,9 @@ export class Privacy {
   /** A call is known by its `times`, which all copies of it share. */
   readonly #inputsOfCalls = new WeakMap<Call['times'], CallInputs>()
   readonly #outputsOfCalls = new WeakMap<Call['times'], RunningOutputs>()
-  readonly #builds = new AgingMap<string, Build>(BUILDS_MAX)
+  readonly #builds = lruCache<string, Build>(BUILDS_MAX)
   /** The directories of each running build with `--no-remote`. */
-  readonly #privateBuilds = new AgingMap<string, readonly string[]>(BUILDS_MAX)
+  readonly #privateBuilds = lruCache<string, readonly string[]>(BUILDS_MAX)
   #markers: MarkerSearch
   #hasMarkedBitcode = false
 

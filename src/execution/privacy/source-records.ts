@@ -1,5 +1,5 @@
 import { extname, isAbsolute, join, normalize, sep } from 'node:path'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { HISTORY_JOBS_MAX, HISTORY_JOBS_MAX_MS } from '../../base/limits/limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { parseSubject } from '../../base/programs/tool-names.ts'
@@ -68,7 +68,7 @@ export class SourceRecords {
   /** Most machines have no private source, and are spared the search for one. Undefined until that is known. */
   #hasPrivate: boolean | undefined
   /** What was last recorded of a file, so that a header is not written again for each compile. */
-  readonly #recent = new AgingMap<string, { readonly digest: string; readonly isPrivate: boolean }>(RECENT_FILES_MAX)
+  readonly #recent = lruCache<string, { readonly digest: string; readonly isPrivate: boolean }>(RECENT_FILES_MAX)
 
   constructor(components: SourceRecordsComponents) {
     this.#components = components

@@ -49,7 +49,8 @@ export async function captureRun(
   const streams = { stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES } as const
   const request = { argv: changes.command?.(argv) ?? argv, ...streams, ...(onOutput && { onOutput }) }
   const begun = clock.now()
-  const child = await (changes.start ? changes.start(request, start) : start(request))
+  const run = changes.terminal ? withTerminal(start, changes.terminal) : start
+  const child = await (changes.start ? changes.start(request, run) : run(request))
   if (child === undefined) return undefined
   const { exitCode, stdout, stderr, cpuMs: costMs } = child
   const unclear = { child, wallMs: clock.now() - begun, produced: undefined }
@@ -83,4 +84,17 @@ export async function inspected(
     return UNPROVEN
   })
   return mayShare || 'reason' in completed ? completed : { reason: 'messages-unrepeatable' }
+}
+
+/** Mirrored in with-terminal.c. */
+const EXIT_NOT_CAPTURED = 125
+
+function withTerminal(
+  start: CaptureInit['start'],
+  { program, columns }: NonNullable<RunChanges['terminal']>,
+): CaptureInit['start'] {
+  return async (request) => {
+    const child = await start({ ...request, argv: [program, columns, ...request.argv] })
+    return child?.exitCode === EXIT_NOT_CAPTURED ? undefined : child
+  }
 }

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { printable } from '../../base/data/printable.ts'
 import { statStamp } from '../../base/files/file-stamp.ts'
 import type { SyncFiles } from '../../base/files/sync-files.ts'
@@ -34,7 +35,7 @@ const SEARCHED_MAX_BYTES = 64 * 1024
 /** Remembers the compiles that failed on a peer and then succeeded locally. The build hides each of these bugs. */
 export class PeerFailures {
   readonly #components: PeerFailuresComponents
-  readonly #failures = new Map<string, PeerFailure>()
+  readonly #failures = lruCache<string, PeerFailure>(PEER_FAILURES_MAX)
 
   constructor(components: PeerFailuresComponents) {
     this.#components = components
@@ -42,7 +43,7 @@ export class PeerFailures {
 
   /** The latest last. */
   all(): readonly PeerFailure[] {
-    return [...this.#failures.values()]
+    return [...this.#failures.values()].reverse()
   }
 
   /**
@@ -76,10 +77,7 @@ export class PeerFailures {
     const key = `${peer}\0${compiler}`
     const count = (this.#failures.get(key)?.count ?? 0) + 1
     const message = firstError(answer)
-    this.#failures.delete(key)
     this.#failures.set(key, { peer, compiler, count, source: action.size.source, message })
-    const [oldest = ''] = this.#failures.keys()
-    if (this.#failures.size > PEER_FAILURES_MAX) this.#failures.delete(oldest)
     if (count === 1)
       this.#components.log.warn('a compile failed on a peer but succeeded locally', { peer, compiler, why: message })
   }

@@ -1,7 +1,7 @@
 import { extname } from 'node:path'
 import { firstGuarded } from '../../action/shown-paths.ts'
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import type { Action } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 
@@ -28,7 +28,7 @@ interface Refusal {
 /** Remembers which kinds of actions peers have refused for their options, so that no more are prepared and sent. */
 export class PeerRefusals {
   readonly #components: PeerRefusalsComponents
-  readonly #byKind = new AgingMap<string, ReadonlyMap<PeerId, Refusal>>(KINDS_MAX)
+  readonly #byKind = lruCache<string, ReadonlyMap<PeerId, Refusal>>(KINDS_MAX)
   #lastEndsAt = Number.NEGATIVE_INFINITY
 
   constructor(components: PeerRefusalsComponents) {

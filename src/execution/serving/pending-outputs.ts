@@ -112,7 +112,10 @@ export function watchOutputs(
 
 /** Waits for the memory to read a finished call's outputs. False if they are too large, or have changed meanwhile. */
 export async function reserveForOutputs(
-  { files, memory }: { readonly files: Pick<SyncFiles, 'stat'>; readonly memory: Omit<OutputMemory, 'release'> | undefined },
+  {
+    files,
+    memory,
+  }: { readonly files: Pick<SyncFiles, 'stat'>; readonly memory: Omit<OutputMemory, 'release'> | undefined },
   cwd: string,
   outputs: readonly string[],
   signal: AbortSignal,

@@ -1,3 +1,4 @@
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { amount, fields, flag, list, number, type Shaped, text } from '../../base/data/shape.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -55,7 +56,7 @@ export interface SamplingTotals {
 export class SamplingLedger {
   readonly totals: SamplingTotals = { checks: 0, mismatches: 0, cpuMs: 0, remoteCpuMs: 0 }
   /** The most recently changed last. */
-  readonly #workers: Map<string, WorkerRecord>
+  readonly #workers = lruCache<string, WorkerRecord>(PEERS_MAX)
   readonly #changed: () => void
   #balanceMs: number
   #unreported: readonly string[]
@@ -65,7 +66,7 @@ export class SamplingLedger {
     this.#changed = changed
     this.#unreported = unreported
     this.#balanceMs = Math.min(balanceMs, BALANCE_MAX_MS)
-    this.#workers = new Map(workers.map((record) => [record.id, record]))
+    for (const record of workers) this.#workers.set(record.id, record)
   }
 
   /** Negative after an overrun, which later compiles pay off. */
@@ -107,7 +108,10 @@ export class SamplingLedger {
 
   /** The workers whose suspicion is not cleared yet. */
   suspects(): readonly string[] {
-    return [...this.#workers.values()].filter(({ differed }) => differed).map(({ id }) => id)
+    return [...this.#workers.values()]
+      .reverse()
+      .filter(({ differed }) => differed)
+      .map(({ id }) => id)
   }
 
   /** Once the quarantine is lifted, the worker starts again as a new one. */
@@ -132,15 +136,15 @@ export class SamplingLedger {
 
   /** Forgets the workers that have left for good, unless they are under suspicion. */
   forgetWhere(isGone: (worker: string) => boolean): void {
-    for (const { id, owed } of this.#workers.values()) if (owed === 0 && isGone(id)) this.#workers.delete(id)
+    for (const { id, owed } of [...this.#workers.values()]) if (owed === 0 && isGone(id)) this.#workers.delete(id)
   }
 
   saved(): SavedLedger {
-    return { balanceMs: this.#balanceMs, workers: [...this.#workers.values()], unreported: this.#unreported }
+    return { balanceMs: this.#balanceMs, workers: [...this.#workers.values()].reverse(), unreported: this.#unreported }
   }
 
   #recordOf(id: PeerId): WorkerRecord {
-    return this.#workers.get(id) ?? { id, passed: 0, unchecked: 0, owed: 0, accusedAt: 0, differed: false }
+    return this.#workers.peek(id) ?? { id, passed: 0, unchecked: 0, owed: 0, accusedAt: 0, differed: false }
   }
 
   #report(record: WorkerRecord): void {
@@ -149,10 +153,7 @@ export class SamplingLedger {
   }
 
   #set(record: WorkerRecord): void {
-    this.#workers.delete(record.id)
     this.#workers.set(record.id, record)
-    const [oldest] = this.#workers.keys()
-    if (this.#workers.size > PEERS_MAX && oldest !== undefined) this.#workers.delete(oldest)
     this.#changed()
   }
 }

@@ -1,4 +1,4 @@
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 
 /** A result that two equal local compiles contradict. */
 export interface Difference {
@@ -24,7 +24,7 @@ const BUILDS_MAX = 32
 
 /** Counts the verdicts of recent builds, for their summaries. */
 export class VerifiedBuilds {
-  readonly #builds = new AgingMap<string, Verified>(BUILDS_MAX)
+  readonly #builds = lruCache<string, Verified>(BUILDS_MAX)
 
   /** Undefined if the build had nothing to verify. */
   of(build: string): Verified | undefined {

@@ -6,10 +6,10 @@
 #include "../agent-socket.h"
 #include "../constants.h"
 #include "../received.h"
+#include "../records/sha256.h"
 #include "../text.h"
 #include "../utc-offset.h"
 #include "drives.h"
-#include "sha256.h"
 #include "wide.h"
 
 /*
@@ -57,7 +57,11 @@ bool is_own_pipe(HANDLE pipe) {
 bool connect_to_agent(void) {
   char *folder = state_folder();
   if (folder == NULL) return false;
-  wchar_t *name = wide(text("\\\\.\\pipe\\hybridgrid-%.*s", NAME_DIGITS, sha256_of(folder)));
+  struct sha256 hash = begin_sha256();
+  char digest[DIGEST_HEX_BYTES];
+  add_to_sha256(&hash, folder, strlen(folder));
+  end_sha256_in_hex(&hash, digest);
+  wchar_t *name = wide(text("\\\\.\\pipe\\hybridgrid-%.*s", NAME_DIGITS, digest));
   const DWORD flags = FILE_FLAG_OVERLAPPED | SECURITY_SQOS_PRESENT | SECURITY_IDENTIFICATION;
   do { /* All pipe instances may be busy for a moment. */
     agent = CreateFileW(name, GENERIC_READ | GENERIC_WRITE, 0, NULL, OPEN_EXISTING, flags, NULL);

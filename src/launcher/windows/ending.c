@@ -1,7 +1,6 @@
 #include "../ending.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <windows.h>
@@ -9,10 +8,8 @@
 #include "../agent-socket.h"
 #include "../children.h"
 #include "../fatal.h"
-#include "../files.h"
 #include "../find-compiler.h"
 #include "../local-slot.h"
-#include "../switches.h"
 #include "../text.h"
 #include "call.h"
 #include "command-line.h"
@@ -22,12 +19,6 @@
 static const struct call *call;
 
 void prepare_ending(const struct call *the_call) { call = the_call; }
-
-void clean_up(void) {
-  kill_children();
-  drop_files();
-  remove_temporaries();
-}
 
 void exit_with_code(int code) {
   clean_up();
@@ -58,14 +49,7 @@ void exec_compiler(void) {
 }
 
 void compile_locally(enum fallback_reason why) {
-  clean_up();
-  if (strcmp(call->compiler, NO_COMPILER) == 0)
-    fatal(EXIT_FAILURE, "try again, and see `hybridgrid node logs`",
-          "lost the connection to the local node; nothing was built for %s", variable(TARGET_VARIABLE));
-  if (is_off(variable("HG_FALLBACK")))
-    fatal(EXIT_NO_FALLBACK, FALLBACK_MESSAGES[why].hint, "%s", FALLBACK_MESSAGES[why].error);
-  if (call->announces_place && variable("HG_QUIET") == NULL) fprintf(stderr, "[local %s]\n", FALLBACK_MESSAGES[why].place);
-  fflush(stderr);
+  prepare_fallback(call, why);
   take_local_slot(call->args);
   exec_compiler();
 }

@@ -6,19 +6,10 @@
 #include <windows.h>
 
 #include "../constants.h"
+#include "../fallback.h"
 #include "../text.h"
 #include "agent-pipe.h"
 #include "wide.h"
-
-/* Queries and piped compiles need no slot: they could deadlock waiting for the compiler that feeds them. */
-static bool needs_no_slot(char *const *args) {
-  bool names_file = false;
-  for (; *args != NULL; args++) {
-    if (strcmp(*args, "-") == 0 || strcmp(*args, "-E") == 0) return true;
-    names_file |= (*args)[0] != '-';
-  }
-  return !names_file;
-}
 
 /* A slot is a named mutex, which Windows releases when this process exits. */
 bool take_local_slot(char *const *args) {

@@ -7,7 +7,7 @@ import { RunningTasks } from '../../base/async/running-tasks.ts'
 import { Slots } from '../../base/async/slots.ts'
 import { untilAborted } from '../../base/async/until-aborted.ts'
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { messageOf } from '../../base/errors.ts'
 import {
   AHEAD_AT_ONCE_MAX,
@@ -74,9 +74,9 @@ export class Ahead implements BuildObserver {
   /** For the files that have joined `#open` since the last round, whether they were only written again, as by a checkout. */
   readonly #isUnchanged = new Map<string, () => boolean>()
   /** When each file was last saved outside a build. */
-  readonly #saved = new AgingMap<string, number>(SAVES_MAX / 2)
+  readonly #saved = lruCache<string, number>(SAVES_MAX)
   /** When each compile last started, if it then ran to its end. */
-  readonly #done = new AgingMap<number, number>(AHEAD_RESULTS_MAX / 2)
+  readonly #done = lruCache<number, number>(AHEAD_RESULTS_MAX)
   /** The compiles that run first, to show whether the rest of a round is worth running. */
   #first: ReadonlySet<number> = new Set()
   /**
@@ -88,7 +88,7 @@ export class Ahead implements BuildObserver {
   readonly #tasks = new RunningTasks()
   readonly #stopping = new AbortController()
   /** The directories whose projects were forgotten since the last past compile was added. */
-  #forgotten = new AgingMap<string, true>(FORGOTTEN_MAX / 2)
+  #forgotten = lruCache<string, true>(FORGOTTEN_MAX)
   #loop: Promise<void> | undefined
   #awake = Promise.withResolvers<void>()
   /** Aborted by each save, which makes the current plan obsolete. */
@@ -176,7 +176,7 @@ export class Ahead implements BuildObserver {
     const savedSince = (at: number) => compile.files.some(({ path }) => (this.#saved.get(path) ?? 0) > at)
     const use = this.#made.settle(compile, savedSince)
     if (compile.env !== undefined) memory.add(compile, use)
-    this.#forgotten = new AgingMap(FORGOTTEN_MAX / 2)
+    this.#forgotten = lruCache(FORGOTTEN_MAX)
     this.#broken.clear() // The build reports any errors itself.
     return use === 'ready'
   }

@@ -1,5 +1,5 @@
 import type { EndedCompile } from '../../agent/build-observer.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { AHEAD_RESULTS_MAX } from '../../base/limits/ahead-limits.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { placeOf, type Use } from './build-memory.ts'
@@ -25,8 +25,8 @@ interface Made {
 /** Tracks results that were compiled ahead, until a build shows whether they were useful. */
 export class MadeResults {
   /** By output path. The next build uses the latest result or none. */
-  readonly #open = new AgingMap<string, Made>(AHEAD_RESULTS_MAX / 2)
-  readonly #unused = new AgingMap<ActionKey, true>(AHEAD_RESULTS_MAX / 2)
+  readonly #open = lruCache<string, Made>(AHEAD_RESULTS_MAX)
+  readonly #unused = lruCache<ActionKey, true>(AHEAD_RESULTS_MAX)
   readonly #counted: (change: Partial<AheadTotals>) => void
   #totals: AheadTotals = { compiles: 0, used: 0, vainMs: 0 }
 

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { LISTED_COMPILES_MAX, PREDICTIONS_MAX } from '../../base/limits/speculation-limits.ts'
 import { baseName, withSuffix } from '../../base/paths/file-name.ts'
@@ -57,10 +57,10 @@ export class Forecast<Call extends SeenCall> {
   readonly #bySource = new Map<string, Map<string, Entry>>()
   /** The latest first. */
   #examples: readonly Example<Call>[] = []
-  readonly #recent = new AgingMap<Entry, Example<Call>>(RECENT_MAX)
+  readonly #recent = lruCache<Entry, Example<Call>>(RECENT_MAX)
   readonly #realFolders = new Map<string, string>()
   /** What the present examples predict. */
-  #predicted = new AgingMap<Entry, readonly Prediction<Call>[]>(PREDICTIONS_MAX)
+  #predicted = lruCache<Entry, readonly Prediction<Call>[]>(PREDICTIONS_MAX)
   /** The calls beyond the last predictions, extrapolated from those. Undefined if too many could not be predicted. */
   #furtherCalls: number | undefined
   /** The order of the compile that the build asked for last. */
@@ -109,7 +109,7 @@ export class Forecast<Call extends SeenCall> {
     )
     if (isPredicted) return hasChanged
     this.#examples = [example, ...this.#examples].slice(0, EXAMPLES_MAX)
-    this.#predicted = new AgingMap(PREDICTIONS_MAX)
+    this.#predicted = lruCache(PREDICTIONS_MAX)
     return true
   }
 

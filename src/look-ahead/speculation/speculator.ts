@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
 import { untilAborted } from '../../base/async/until-aborted.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { GUESSED_BUILDS_MAX } from '../../base/limits/speculation-limits.ts'
 import type { Finished, Run } from '../../contract/action.ts'
 import type { CallFiles, CallJob } from '../../contract/tool.ts'
@@ -32,7 +32,7 @@ export class Speculator implements LookAhead {
   /** By build ID, the oldest first. */
   readonly #builds = new Map<string, BuildSpeculation>()
   /** The latest ended builds that `--all-cores` would have helped. */
-  readonly #serialBuilds = new AgingMap<string, true>(GUESSED_BUILDS_MAX)
+  readonly #serialBuilds = lruCache<string, true>(GUESSED_BUILDS_MAX)
 
   constructor(components: SpeculatorComponents) {
     const own = { tasks: new RunningTasks(), totals: this.totals }

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { pause } from '../../base/async/repeat.ts'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { messageOf } from '../../base/errors.ts'
 import { PEERS_MAX, UNREACHED_RETENTION_MS } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
@@ -39,7 +39,7 @@ export class MdnsDiscovery implements Discovery {
   readonly #components: MdnsDiscoveryComponents
   readonly #serviceTag: string
   /** The instance name that each peer used in its last query. */
-  readonly #answered = new AgingMap<PeerId, string>(PEERS_MAX)
+  readonly #answered = lruCache<PeerId, string>(PEERS_MAX)
   /** When this node last answered on each link, or will. */
   readonly #answersAt = new Map<Link, number>()
   readonly #running = new RunningTasks()

@@ -1,13 +1,10 @@
+import * as varint from 'uint8-varint'
 import { Uint8ArrayList } from 'uint8arraylist'
 import { MeshError } from '../../protocols/mesh.ts'
 
 /** Prefixes a frame with its length as an unsigned varint, as is usual in libp2p. */
 export function encodeFrame(frame: Uint8Array): Uint8ArrayList {
-  const prefix: number[] = []
-  let rest = frame.length
-  for (; rest > 0x7f; rest >>>= 7) prefix.push((rest & 0x7f) | 0x80)
-  prefix.push(rest)
-  return new Uint8ArrayList(Uint8Array.from(prefix), frame)
+  return new Uint8ArrayList(varint.encode(frame.length), frame)
 }
 
 /** Splits the bytes of a stream into frames. */
@@ -43,14 +40,10 @@ export class FrameBuffer {
   }
 
   #prefix(): { readonly bytes: number; readonly frameBytes: number } | undefined {
-    let frameBytes = 0
-    for (let bytes = 0; bytes < this.#bytes.byteLength; bytes++) {
-      if (bytes === PREFIX_MAX_BYTES) return { bytes, frameBytes: Number.POSITIVE_INFINITY } // Exceeds every limit.
-      const byte = this.#bytes.get(bytes)
-      frameBytes += (byte & 0x7f) * 2 ** (7 * bytes)
-      if (byte < 0x80) return { bytes: bytes + 1, frameBytes }
-    }
-    return undefined
+    const start = this.#bytes.subarray(0, Math.min(this.#bytes.byteLength, PREFIX_MAX_BYTES))
+    const bytes = start.findIndex((byte) => byte < 0x80) + 1
+    if (bytes > 0) return { bytes, frameBytes: varint.decode(start) }
+    return start.length < PREFIX_MAX_BYTES ? undefined : { bytes, frameBytes: Number.POSITIVE_INFINITY }
   }
 }
 

@@ -27,7 +27,6 @@ import {
 import type { ServeJoiner } from '../invite/exchange.ts'
 import { announcedAddresses, tcpAddress } from './discovery-addresses.ts'
 import { inviteEncrypter } from './invite-encrypter.ts'
-import { keyedCrypto } from './noise-crypto.ts'
 import { withCoalescedWrites, withQuietDecoder } from './wrapped-encrypter.ts'
 
 export interface Libp2pSettings {
@@ -68,9 +67,7 @@ export function libp2pOptions({ privateKey, host, port, version, meshKey, serveJ
     },
     transports: [withLinkLocal(tcp({ dialOpts: called, listenOpts: socket }))],
     connectionEncrypters: [
-      withQuietDecoder(
-        withCoalescedWrites(noise({ prologueBytes: handshakePrologue(version, meshKey), crypto: keyedCrypto() })),
-      ),
+      withQuietDecoder(withCoalescedWrites(noise({ prologueBytes: handshakePrologue(version, meshKey) }))),
       ...(serveJoiner === undefined ? [] : [inviteEncrypter(version, serveJoiner)]),
     ],
     streamMuxers: [

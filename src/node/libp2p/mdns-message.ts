@@ -1,6 +1,6 @@
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { FullPacket, ResponseOutgoingPacket } from 'multicast-dns'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { type Shape, word } from '../../base/data/shape.ts'
 import { ADDRESSES_PER_PEER_MAX, PEERS_MAX, UNREACHED_REPORTED_MAX } from '../../base/limits/limits.ts'
 import { isMachineWord, isName, isVersion } from '../../protocols/announced-text.ts'
@@ -122,7 +122,7 @@ export type AdvertisementParser = (
 export function advertisementParser(
   discover: (records: readonly ReceivedRecord[]) => Discovered | undefined,
 ): AdvertisementParser {
-  const cache = new AgingMap<string, Advertisement>(PEERS_MAX)
+  const cache = lruCache<string, Advertisement>(PEERS_MAX)
   return (pointer, texts) => {
     if (typeof pointer.data !== 'string') return undefined
     const [instance = ''] = pointer.data.split('.')

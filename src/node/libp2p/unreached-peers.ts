@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { minorRelease } from '../../base/data/versions.ts'
 import { PEERS_MAX, UNREACHED_LOGGED_MAX, UNREACHED_RETENTION_MS } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
@@ -32,7 +33,7 @@ interface Entry {
 export class UnreachedPeers {
   readonly #components: UnreachedPeersComponents
   /** By peer id, or by the address of a static peer; at most PEERS_MAX. */
-  readonly #entries = new Map<string, Entry>()
+  readonly #entries = lruCache<string, Entry>(PEERS_MAX)
   #logged = 0
 
   constructor(components: UnreachedPeersComponents) {
@@ -41,12 +42,10 @@ export class UnreachedPeers {
 
   heard(id: string, candidate: DialCandidate): void {
     const seenAt = this.#components.clock.now()
-    const existing = this.#entries.get(id)
+    const existing = this.#entries.peek(id)
     if (existing?.reason === 'other-key') existing.reason = undefined // It may have joined since.
     if (existing !== undefined) Object.assign(existing, { candidate, seenAt })
     else {
-      const [oldest] = this.#entries.keys()
-      if (this.#entries.size >= PEERS_MAX && oldest !== undefined) this.#entries.delete(oldest)
       this.#entries.set(id, {
         candidate,
         seenAt,
@@ -66,7 +65,7 @@ export class UnreachedPeers {
 
   /** Records a failed dial. */
   failed(id: string, reason: UnreachedReason): void {
-    const entry = this.#entries.get(id)
+    const entry = this.#entries.peek(id)
     if (entry === undefined) return
     const isConclusive = CONCLUSIVE.has(reason) || (entry.failedAt !== undefined && entry.seenAt > entry.failedAt)
     entry.failedAt = this.#components.clock.now()
@@ -79,7 +78,7 @@ export class UnreachedPeers {
 
   /** Records that the peer is connected. */
   reached(id: string, peer = id): void {
-    const entry = this.#entries.get(id)
+    const entry = this.#entries.peek(id)
     if (entry !== undefined) Object.assign(entry, { peer, isReached: true, failedAt: undefined, reason: undefined })
   }
 
@@ -110,7 +109,7 @@ export class UnreachedPeers {
 
   #present(): readonly (readonly [string, Entry])[] {
     const now = this.#components.clock.now()
-    return [...this.#entries].filter(([, { seenAt }]) => now - seenAt < UNREACHED_RETENTION_MS)
+    return [...this.#entries].reverse().filter(([, { seenAt }]) => now - seenAt < UNREACHED_RETENTION_MS)
   }
 
   #explained({ candidate, reason }: Entry): UnreachedPeer | undefined {

@@ -10,19 +10,16 @@ export function decodeTextFile(path: string, bytes: Uint8Array): string {
   if (text.includes('\0')) {
     throw new SettingsError(
       { code: 'SETTINGS_FILE_BAD', source: path },
-      `${path} is not text in UTF-8 or UTF-16: it has another encoding, or mixes the two`,
+      `${path} is not text in UTF-8, or in UTF-16 with a byte order mark: it has another encoding, or mixes the two`,
       'save it as UTF-8; `>>` in Windows PowerShell appends UTF-16 to any file',
     )
   }
-  return (text.endsWith(DOS_END_OF_FILE) ? text.slice(0, -1) : text).replace(/\r\n?/g, '\n')
+  return text.replace(/\r\n?/g, '\n')
 }
 
-/** Appended by `copy` in cmd.exe. */
-const DOS_END_OF_FILE = '\u001a'
-
-/** Without a byte order mark, the first character is taken to be ASCII. */
+/** Goes by the byte order mark. */
 function encodingOf([first, second]: Uint8Array): string {
-  if ((first === 0xff && second === 0xfe) || second === 0) return 'utf-16le'
-  if ((first === 0xfe && second === 0xff) || first === 0) return 'utf-16be'
+  if (first === 0xff && second === 0xfe) return 'utf-16le'
+  if (first === 0xfe && second === 0xff) return 'utf-16be'
   return 'utf-8'
 }

@@ -1,6 +1,6 @@
 import { withDeadline } from '../../base/async/deadline.ts'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { isSha256, type Sha256Hex } from '../../base/data/digest.ts'
 import { count, fields, text } from '../../base/data/shape.ts'
 import type { ActionKey } from '../../cache/digest.ts'
@@ -43,13 +43,13 @@ const SOURCES_MAX = 4_096
 /** Lets launchers use the parts that other machines have made, and brings their results here. */
 export class ImportedParts {
   readonly #components: ImportedPartsComponents
-  readonly #uses = new AgingMap<Sha256Hex, PackUse>(USES_MAX / 2)
+  readonly #uses = lruCache<Sha256Hex, PackUse>(USES_MAX)
   /** The packs that were asked for, each with the call and the hit that led to that. */
-  readonly #asked = new AgingMap<Sha256Hex, { readonly call: Call; readonly key: ActionKey }>(USES_MAX / 2)
+  readonly #asked = lruCache<Sha256Hex, { readonly call: Call; readonly key: ActionKey }>(USES_MAX)
   #hasFetched = false
   readonly #samples: PartSamples
   /** Where the results came from that no call has used yet. */
-  readonly #sources = new AgingMap<ActionKey, PeerId>(SOURCES_MAX / 2)
+  readonly #sources = lruCache<ActionKey, PeerId>(SOURCES_MAX)
   readonly #tasks = new RunningTasks()
   readonly #stopping = new AbortController()
 

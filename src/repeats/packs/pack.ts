@@ -1,9 +1,8 @@
 import { crc32 } from 'node:zlib'
-import { asBuffer } from '../../base/data/bytes.ts'
+import { asBuffer, unlessMalformed } from '../../base/data/bytes.ts'
 import { isSha256, SHA256_BYTES, type Sha256Hex } from '../../base/data/digest.ts'
 import { parseJson } from '../../base/data/json.ts'
 import { added, count, countUpTo, fields, list, type Shaped, text } from '../../base/data/shape.ts'
-import { ifThere } from '../../base/files/if-there.ts'
 import { PART_NAME_BYTES, PART_STATES, RECORD_VERSIONS_MAX } from '../../base/launcher/record-constants.ts'
 import { PACK_MAX_BYTES, PACK_PARTS_MAX, PART_OUTPUTS_MAX } from '../../base/limits/cache-limits.ts'
 import type { ActionKey, BlobDigest } from '../../cache/digest.ts'
@@ -95,7 +94,7 @@ export class Pack {
 
   /** Undefined if the bytes are damaged or past a limit. The checks themselves are not parsed. */
   static decode(name: Sha256Hex, bytes: Uint8Array): Pack | undefined {
-    return bytes.length > PACK_MAX_BYTES ? undefined : ifThere(() => new Pack(name).#read(asBuffer(bytes)))
+    return bytes.length > PACK_MAX_BYTES ? undefined : unlessMalformed(() => new Pack(name).#read(asBuffer(bytes)))
   }
 
   /** About the size of its file. */

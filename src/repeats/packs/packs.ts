@@ -1,7 +1,7 @@
 import { pause } from '../../base/async/repeat.ts'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import { PACK_MAX_BYTES } from '../../base/limits/cache-limits.ts'
 import type { CallRecords } from '../../cache/call-records.ts'
@@ -33,12 +33,10 @@ interface Unsaved {
 /** This node's packs. They are files among the call records, and those in use are also in memory. */
 export class Packs {
   readonly #components: PacksComponents
-  readonly #kept = new AgingMap<Sha256Hex, Pack>(KEPT_MAX_BYTES / 2, ({ bytes }) =>
-    Math.max(bytes, KEPT_MAX_BYTES / 64),
-  )
+  readonly #kept = lruCache<Sha256Hex, Pack>(KEPT_MAX_BYTES, ({ bytes }) => Math.max(bytes, KEPT_MAX_BYTES / 64))
   readonly #unsaved = new Map<Sha256Hex, Unsaved>()
   /** For each build, the last packs to which it has added parts. */
-  readonly #recent = new AgingMap<string, readonly Sha256Hex[]>(BUILDS_MAX / 2)
+  readonly #recent = lruCache<string, readonly Sha256Hex[]>(BUILDS_MAX)
   readonly #tasks = new RunningTasks()
 
   constructor(components: PacksComponents) {

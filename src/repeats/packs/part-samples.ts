@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import { isSettled } from '../../base/files/settled.ts'
 import type { Logger } from '../../base/log.ts'
@@ -33,7 +33,7 @@ const CALL_DELAY_MAX_MS = 2_000
 export class PartSamples {
   readonly #components: PartSamplesComponents
   /** The IDs of the parts that launchers have found to hold, and when, by the names of pack and part. */
-  readonly #expected = new AgingMap<string, { readonly id: number; readonly at: number }>(EXPECTED_MAX / 2)
+  readonly #expected = lruCache<string, { readonly id: number; readonly at: number }>(EXPECTED_MAX)
 
   constructor(components: PartSamplesComponents) {
     this.#components = components

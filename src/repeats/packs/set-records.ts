@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import { PATH_CHECKS } from '../../base/launcher/record-constants.ts'
 import { folderOf, inFolder } from '../../base/paths/file-name.ts'
@@ -51,7 +51,7 @@ const SETS_MAX = 1_024
 export class SetRecords {
   readonly #components: SetRecordsComponents
   /** By the name of the record. */
-  readonly #written = new AgingMap<Sha256Hex, Written>(SETS_MAX / 2)
+  readonly #written = lruCache<Sha256Hex, Written>(SETS_MAX)
 
   constructor(components: SetRecordsComponents) {
     this.#components = components

@@ -1,9 +1,8 @@
-import { encode } from 'cborg'
-import { fields, flag, list, type Shaped } from '../../base/data/shape.ts'
+import { fields, flag, type Shaped } from '../../base/data/shape.ts'
 import { NAME_MAX_LENGTH } from '../../base/limits/limits.ts'
-import { SavedState, type SavedStateComponents } from '../../base/state/saved-state.ts'
+import type { SavedStateComponents } from '../../base/state/saved-state.ts'
 import type { ResultRules } from '../../cache/result-rules.ts'
-import { decodeAs } from '../../protocols/cbor.ts'
+import { SavedMap } from '../../cache/saved-map.ts'
 import { type Accused, isAccused, REASON_MAX_LENGTH } from '../../protocols/notices.ts'
 import type { Producer } from '../../protocols/producer.ts'
 
@@ -24,22 +23,15 @@ export class DistrustedPeers {
   /** Whether the stored list exists but could not be read. Until the next start, any peer may be a blocked one. */
   readonly isUnreadable: boolean
   readonly #rules: DistrustedPeersComponents['rules']
-  readonly #saved: SavedState
-  /** By id, the latest change last. */
-  readonly #entries = new Map<string, DistrustEntry>()
+  readonly #entries: SavedMap<DistrustEntry>
   readonly #listeners = new Set<(changed: DistrustEntry) => void>()
 
   constructor(components: DistrustedPeersComponents) {
     this.#rules = components.rules
-    this.#saved = new SavedState(components, () => encode(this.history()))
-    const bytes = components.file.read()
-    const entries = decodeAs(list(isEntry, ENTRIES_MAX), bytes)
-    this.isUnreadable = bytes !== undefined && entries === undefined
+    this.#entries = new SavedMap(components, { shape: isEntry, keyOf: ({ peer }) => peer.id, max: ENTRIES_MAX })
+    this.isUnreadable = this.#entries.isDamaged
     if (this.isUnreadable) components.log.warn('the list of blocked peers cannot be read; nothing is sent to peers')
-    for (const entry of entries ?? []) {
-      this.#entries.set(entry.peer.id, entry)
-      this.#rules.observe(entry.peer.liftedAt ?? entry.peer.at)
-    }
+    for (const { peer } of this.history()) this.#rules.observe(peer.liftedAt ?? peer.at)
   }
 
   has(peer: string): boolean {
@@ -58,7 +50,7 @@ export class DistrustedPeers {
 
   /** The same, and those that once were. */
   history(): readonly DistrustEntry[] {
-    return [...this.#entries.values()]
+    return this.#entries.all()
   }
 
   /** Stops using a peer and its results on this node, because the user says so. */
@@ -99,15 +91,13 @@ export class DistrustedPeers {
   #set(entry: DistrustEntry): Promise<void> {
     // Saving would replace the damaged list, and so lift every other block at the next start.
     if (this.isUnreadable) return Promise.reject(new Error('the list of blocked machines cannot be read'))
-    this.#entries.delete(entry.peer.id)
-    this.#entries.set(entry.peer.id, entry)
-    if (this.#entries.size > ENTRIES_MAX) {
-      const all = this.history()
-      const oldest =
-        all.find(({ peer }) => peer.liftedAt !== undefined) ?? all.find(({ blocked }) => !blocked) ?? all[0]
-      if (oldest !== undefined) this.#entries.delete(oldest.peer.id)
+    const all = this.history()
+    if (all.length >= ENTRIES_MAX && this.#entries.get(entry.peer.id) === undefined) {
+      const dispensable = all.find(({ peer }) => peer.liftedAt !== undefined) ?? all.find(({ blocked }) => !blocked)
+      this.#entries.delete(dispensable?.peer.id ?? '')
     }
+    this.#entries.set(entry)
     for (const listener of this.#listeners) listener(entry)
-    return this.#saved.save()
+    return this.#entries.save()
   }
 }

@@ -1,18 +1,15 @@
-import { encode } from 'cborg'
 import type { Clock } from '../../base/clock.ts'
-import { added, fields, list, number } from '../../base/data/shape.ts'
 import type { Logger } from '../../base/log.ts'
-import { SavedState, type SavedStateComponents, type StateFile } from '../../base/state/saved-state.ts'
-import { expirePeers, type SeenPeer } from '../../base/state/seen-peers.ts'
+import type { StateFile } from '../../base/state/saved-state.ts'
 import { NoticeBoard, type PostedAccusation } from '../../cache/mesh/notice-board.ts'
 import { NoticeExchange } from '../../cache/mesh/notice-exchange.ts'
 import type { Signatures } from '../../cache/mesh/signatures.ts'
 import type { ResultRules } from '../../cache/result-rules.ts'
-import { decodeAs } from '../../protocols/cbor.ts'
 import type { Mesh } from '../../protocols/mesh.ts'
 import type { KeyRule } from '../../protocols/notices.ts'
-import { isNodeId, isNodeName, type Producer } from '../../protocols/producer.ts'
+import type { Producer } from '../../protocols/producer.ts'
 import { DistrustedPeers } from './distrusted-peers.ts'
+import { PeerNames } from './peer-names.ts'
 import type { KnownPeer, PeerTable } from './peer-table.ts'
 
 type FileName = 'distrusted-peers.cbor' | 'peer-names.cbor' | 'notices.cbor'
@@ -124,49 +121,4 @@ export function restrictProducers(rules: ResultRules, distrusted: DistrustedPeer
 function heard(distrusted: DistrustedPeers, board: NoticeBoard): readonly PostedAccusation[] {
   const lifted = new Map(distrusted.history().map(({ peer }) => [peer.id, peer.liftedAt ?? 0]))
   return board.accusations().filter(({ id, at }) => at > (lifted.get(id) ?? 0))
-}
-
-/** Four full meshes. The machines seen longest ago go first. */
-const NAMES_MAX = 1_024
-
-const isSaved = list(fields({ id: isNodeId, name: isNodeName, seenAt: added(number) }), NAMES_MAX)
-
-export function storedPeerNames(file: StateFile): readonly (Producer & SeenPeer)[] {
-  return decodeAs(isSaved, file.read()) ?? []
-}
-
-/** The names of machines that this node has met or has used results of, so that they can be named while they are off. */
-class PeerNames {
-  readonly #saved: SavedState
-  readonly #names = new Map<string, Producer & SeenPeer>()
-
-  constructor(components: SavedStateComponents) {
-    for (const peer of storedPeerNames(components.file)) this.#names.set(peer.id, peer)
-    this.#saved = new SavedState(components, () => encode([...this.#names.values()]))
-  }
-
-  get(id: string): string | undefined {
-    return this.#names.get(id)?.name
-  }
-
-  all(): readonly Producer[] {
-    return [...this.#names.values()].map(({ id, name }) => ({ id, name }))
-  }
-
-  learn({ id, name }: Producer): void {
-    if (this.get(id) === name || !isNodeId(id) || !isNodeName(name)) return
-    this.#names.set(id, { id, name })
-    const [oldest] = this.#names.keys()
-    if (oldest !== undefined && this.#names.size > NAMES_MAX) this.#names.delete(oldest)
-    this.#saved.changed()
-  }
-
-  /** Records that these machines are in use at `now`, and forgets those that have long been gone. */
-  seen(ids: readonly string[], now: number): void {
-    if (expirePeers(this.#names, ids, now)) this.#saved.changed()
-  }
-
-  flush(): Promise<void> {
-    return this.#saved.flush()
-  }
 }

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { NEWS_OF_LOAD_MS, PEERS_MAX } from '../../base/limits/limits.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 
@@ -11,7 +11,7 @@ export class RecentClients {
   /** The number of jobs of each peer that has any. */
   readonly #jobs = new Map<PeerId, number>()
   /** When each peer's last job ended. */
-  readonly #overAt = new AgingMap<PeerId, number>(PEERS_MAX)
+  readonly #overAt = lruCache<PeerId, number>(PEERS_MAX)
 
   constructor({ clock }: { readonly clock: Pick<Clock, 'now'> }) {
     this.#clock = clock

@@ -1,3 +1,4 @@
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 
@@ -15,11 +16,11 @@ interface Failures {
 
 /** Counts each peer's recent failures. The count outlives connections, or a crash would reset it. */
 export class Reputation {
-  readonly #failures = new Map<PeerId, Failures>()
+  readonly #failures = lruCache<PeerId, Failures>(PEERS_MAX)
 
   /** Recent failures, decayed to `now`. */
   failures(peer: PeerId, now: number): number {
-    const known = this.#failures.get(peer)
+    const known = this.#failures.peek(peer)
     return known === undefined ? 0 : decayed(known, now)
   }
 
@@ -33,11 +34,7 @@ export class Reputation {
   }
 
   #set(peer: PeerId, count: number, now: number): void {
-    this.#failures.delete(peer)
-    if (count > FORGOTTEN) this.#failures.set(peer, { count, at: now })
-    if (this.#failures.size <= PEERS_MAX) return
-    const [oldest] = this.#failures.keys()
-    if (oldest !== undefined) this.#failures.delete(oldest)
+    this.#failures.set(peer, count > FORGOTTEN ? { count, at: now } : undefined)
   }
 }
 

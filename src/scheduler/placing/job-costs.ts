@@ -1,6 +1,6 @@
 import type { InputTree } from '../../action/input-tree.ts'
 import type { Resources } from '../../action/resources.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { oncePerObject } from '../../base/collections/memoize.ts'
 import { COMPILE_CPU_MAX_SECONDS, COMPILE_MEMORY_MAX_BYTES } from '../../base/limits/limits.ts'
 
@@ -37,7 +37,7 @@ export const sizeOf = oncePerObject(({ files }: InputTree): number =>
 
 /** Estimates the CPU time of compiles from their last run, or else from their size. Good only for comparing them. */
 export class JobCosts {
-  readonly #known = new AgingMap<string, number>(SOURCES_MAX)
+  readonly #known = lruCache<string, number>(SOURCES_MAX)
   /** Sums over recent compiles, so that one small but slow source does not skew the estimates of large ones. */
   readonly #latest = new Map<CostSample, CostSample>()
 
@@ -76,7 +76,7 @@ const MEMORY_DECAY = 0.9
 
 /** Estimates the memory of compiles from their last run, or else from other recent compiles. */
 export class JobMemory {
-  readonly #known = new AgingMap<string, number>(SOURCES_MAX)
+  readonly #known = lruCache<string, number>(SOURCES_MAX)
   #typicalBytes = FIRST_BYTES
   /** Heavy jobs differ tenfold, so this follows their recent maximum instead of their average. */
   readonly #heavy = oncePerObject(({ expectedMemoryBytes }: Resources) => ({ bytes: expectedMemoryBytes }))

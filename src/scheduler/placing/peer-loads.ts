@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { AHEAD_PEER_REST_MS } from '../../base/limits/ahead-limits.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
 import type { AnnouncedToolchain, Announcement } from '../../protocols/announcement.ts'
@@ -72,8 +72,8 @@ const UNSURE_SHARE = 0.25
 export class PeerLoads {
   readonly #components: PeerLoadsComponents
   /** Our jobs at each peer, and those that ended so recently that its last announcement may still count them. */
-  readonly #held = new AgingMap<PeerId, Set<Held>>(PEERS_MAX)
-  readonly #refusals = new AgingMap<PeerId, Pick<PlacementPeer, 'lends'> & { readonly until: number }>(PEERS_MAX)
+  readonly #held = lruCache<PeerId, Set<Held>>(PEERS_MAX)
+  readonly #refusals = lruCache<PeerId, Pick<PlacementPeer, 'lends'> & { readonly until: number }>(PEERS_MAX)
   /** Cached by the announced list, which stays the same object until it changes. */
   readonly #toolchainIds = new WeakMap<
     readonly AnnouncedToolchain[],

@@ -1,5 +1,6 @@
 import { pause } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { ANNOUNCE_INTERVAL_MS } from '../../base/limits/limits.ts'
 import type { Random } from '../../base/random.ts'
 import type { CalledWith, JobLog, JobRecord } from '../../execution/calls/job-log.ts'
@@ -33,7 +34,7 @@ const WATCHED_MAX = 64
 /** Writes builds and their calls to the history, with the state of the peers meanwhile, and explains them afterwards. */
 export class BuildRecorder {
   readonly #components: BuildRecorderComponents
-  readonly #watches = new Map<string, PeerWatch>()
+  readonly #watches = lruCache<string, PeerWatch>(WATCHED_MAX)
   readonly #stopping = new AbortController()
   #ide: { readonly id: string; endedAt: number; exitCode: number } | undefined
   #loop: Promise<void> | undefined
@@ -44,8 +45,6 @@ export class BuildRecorder {
 
   begin(build: BuildBeginning, startedAt?: number): void {
     this.#components.history.beginBuild(build, startedAt)
-    const [oldest = ''] = this.#watches.keys()
-    if (this.#watches.size >= WATCHED_MAX) this.#watches.delete(oldest)
     this.#watches.set(build.id, new PeerWatch())
     this.#loop ??= this.#watch()
   }

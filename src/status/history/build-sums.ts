@@ -1,4 +1,4 @@
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
 import type { Tables } from '../../base/state/tables.ts'
@@ -24,7 +24,7 @@ const CACHED_BUILDS_MAX = 512
 
 /** Caches and updates the totals of recently queried builds, which the live feed requests every second. */
 export class BuildSumsCache {
-  readonly #sums = new AgingMap<string, BuildSums>(CACHED_BUILDS_MAX)
+  readonly #sums = lruCache<string, BuildSums>(CACHED_BUILDS_MAX)
 
   /** Returns a build's totals; `read` computes them if they are not cached. */
   of(build: string, read: () => BuildSums): BuildSums {

@@ -1,4 +1,4 @@
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { both, fields, flag, list, nullable, type Shaped, text } from '../../base/data/shape.ts'
 import type { Tables } from '../../base/state/tables.ts'
 import { COMMAND_FOLDERS_MAX, COMMANDS_BUILDS_MAX, type CommandTotals } from '../../execution/calls/command-log.ts'
@@ -32,7 +32,7 @@ export function listedCommands(recorded: BuildCommands | undefined): BuildComman
  */
 export class CommandHistory {
   readonly #tables: Tables
-  readonly #recent = new AgingMap<string, CommandTotals>(COMMANDS_BUILDS_MAX)
+  readonly #recent = lruCache<string, CommandTotals>(COMMANDS_BUILDS_MAX)
   readonly #unwritten = new Set<string>()
 
   constructor(tables: Tables) {

@@ -1,6 +1,6 @@
 import { repeat } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import type { Shape } from '../../base/data/shape.ts'
 import { messageOf } from '../../base/errors.ts'
 import { HISTORY_PRUNE_MS, HISTORY_WRITE_MS } from '../../base/limits/limits.ts'
@@ -69,7 +69,7 @@ export class History {
   readonly #components: HistoryComponents
   readonly #tables: Tables
   readonly #sums = new BuildSumsCache()
-  readonly #compilesLeft = new AgingMap<string, BuildBeginning['compilesLeft']>(GUESSED_BUILDS_MAX)
+  readonly #compilesLeft = lruCache<string, () => number | undefined>(GUESSED_BUILDS_MAX)
   #unwritten: QueuedJob[] = []
   /** Amounts that are yet to be added to today's counts. */
   #amounts: Amount[] = []

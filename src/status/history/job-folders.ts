@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import type { Row, Tables } from '../../base/state/tables.ts'
 
 const SELECT = `SELECT jobs.id, source, output, commands.cwd, builds.cwd AS build_cwd
@@ -12,7 +12,7 @@ const CACHED_BUILDS_MAX = 512
 export class JobFolders {
   readonly #tables: Tables
   /** The live feed asks about a running build every second, so only its new jobs are read. */
-  readonly #ofBuilds = new AgingMap<string, { lastJob: number; readonly folders: Set<string> }>(CACHED_BUILDS_MAX)
+  readonly #ofBuilds = lruCache<string, { lastJob: number; readonly folders: Set<string> }>(CACHED_BUILDS_MAX)
 
   constructor(tables: Tables) {
     this.#tables = tables

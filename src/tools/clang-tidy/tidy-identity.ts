@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
 import { asBuffer } from '../../base/data/bytes.ts'
 import { sha256 } from '../../base/data/digest.ts'
-import { hasText } from '../../base/files/large-files.ts'
+import { hasText } from '../../base/files/has-text.ts'
 import { compilerLibraries, preferredLibraries } from '../../toolchain/compiler-libraries.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'

@@ -21,7 +21,7 @@ export function noteHit(
   const outputs = hit.outputs.map(({ name, bytes, head }) => ({ name, bytes, digest: () => head }))
   const headers = () => {
     const list = readListRecord(components, lists.at(-1))
-    return list && pathsAmong(list.inputs, 'f')
+    return list && pathsAmong(list.inputs, 'file')
   }
   const allowed = privacy.noteRepeated(call, { folders, files, headers }, outputs, batch)
   const entries = [...lists.map(listAt), ...hit.entries.map((key) => key as string as ActionKey)]

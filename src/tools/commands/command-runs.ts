@@ -1,4 +1,4 @@
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { CommandComponents } from './components.ts'
@@ -29,7 +29,7 @@ export class CommandRuns {
   readonly #components: CommandComponents & { readonly directories: BuildDirectories }
   readonly #variables = new NamedVariables()
   /** By the command's name. */
-  readonly #refusals = new AgingMap<string, number>(COMMANDS_MAX)
+  readonly #refusals = lruCache<string, number>(COMMANDS_MAX)
 
   constructor(components: CommandComponents & { readonly directories: BuildDirectories }) {
     this.#components = components

@@ -1,5 +1,5 @@
 import { HEADER } from '../../action/tree-files.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { DESTINATION_VARIABLES } from '../../base/launcher/build-variables.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
@@ -42,7 +42,7 @@ const UNKNOWN_ORIGIN = '/dev/null/unobserved'
 export function originsOf(inputs: readonly string[], hasUnknownOrigin = false): RecordedInputs {
   return {
     folders: [...foldersOf(inputs), ...(hasUnknownOrigin ? [UNKNOWN_ORIGIN] : [])],
-    files: pathsAmong(inputs, 'f').filter((path) => !HEADER.test(path)),
+    files: pathsAmong(inputs, 'file').filter((path) => !HEADER.test(path)),
   }
 }
 
@@ -58,7 +58,7 @@ export function sharingOf(
   { inputs, hasUnknownOrigin }: { readonly inputs: readonly string[]; readonly hasUnknownOrigin?: boolean },
   outputs: CommandOutputs = [],
 ): Sharing | undefined {
-  const origins = { ...originsOf(inputs, hasUnknownOrigin), headers: () => pathsAmong(inputs, 'f') }
+  const origins = { ...originsOf(inputs, hasUnknownOrigin), headers: () => pathsAmong(inputs, 'file') }
   const allowed = privacy.noteRepeated(call, origins, outputs, new RepeatedBatch())
   if (typeof allowed === 'string' || inheritsUnknownOrigin(privacy, call)) return undefined
   return { ...NOT_SHARED, replicas: allowed.replicas, storage: allowed.storage }
@@ -88,7 +88,7 @@ const ROOTS_MAX = 1_024
 /** Knows the directories in which a build works. */
 export class BuildDirectories {
   /** By build and directory. */
-  readonly #roots = new AgingMap<string, string>(ROOTS_MAX)
+  readonly #roots = lruCache<string, string>(ROOTS_MAX)
 
   /** The working directories of a command and of its build tools, and the projects around them. */
   of({ cwd, directories }: CommandQuery, { env, options }: Call): readonly string[] {

@@ -77,7 +77,6 @@ const isStoredEffect = fields({
   rank: countUpTo(2 * INPUTS_MAX),
   file: added(fields({ size: count, head: text, pieces: many(isStoredPiece) })),
 })
-export type StoredEffect = Shaped<typeof isStoredEffect>
 
 export const isResultEntry = fields({
   /** Covers the effects and the messages. */

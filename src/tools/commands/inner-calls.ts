@@ -1,5 +1,5 @@
 import type { ServedCall } from '../../agent/call-recorder.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { isSha256, type Sha256Hex } from '../../base/data/digest.ts'
 import { count, fields } from '../../base/data/shape.ts'
 import { LAUNCHERS_MAX } from '../../base/limits/limits.ts'
@@ -12,7 +12,7 @@ import { type LocalAnswerComponents, type NotedPlan, planAgain } from '../../rep
 import { RecordWriter } from '../../repeats/record-writer.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { ASKS_ABOUT_STDIN } from './command-constants.ts'
-import { MAY_HOLD_DATE, OF_THIS_MACHINE } from './inputs.ts'
+import { encodePathInput, MAY_HOLD_DATE, OF_THIS_MACHINE, type PathInput } from './inputs.ts'
 import { isSessionVariable } from './named-variables.ts'
 
 // A compiler call within an observed command depends on all that its plan has read, just as a call record does. When its
@@ -55,7 +55,7 @@ const PLANS_MAX = 3
 export class InnerCompiles {
   readonly #components: LocalAnswerComponents
   /** By the process IDs of the tracer and the launcher. The tracer does not ask about a launcher that became the compiler. */
-  readonly #calls = new AgingMap<string, Promise<ServedCall | undefined>>(LAUNCHERS_MAX)
+  readonly #calls = lruCache<string, Promise<ServedCall | undefined>>(LAUNCHERS_MAX)
 
   constructor(components: LocalAnswerComponents) {
     this.#components = components
@@ -119,19 +119,20 @@ function isProvable({ obstacle, answers, readsTimes }: Dependencies): boolean {
 function pathInputs({ hello, env }: Call, dependencies: Dependencies): readonly string[] {
   const { files, absences, folders, observations, programs } = dependencies
   const inputs = new Set<string>()
-  const add = (kind: string, path: string) => inputs.add(kind + inFolder(hello.cwd, path))
-  for (const { path, state } of files) add(state === 'file' ? 'f' : 'p', path)
-  for (const { entries } of absences) for (const { path } of entries) add('p', path)
-  for (const { path } of folders) add('p', path)
+  const add = (kind: PathInput['kind'], path: string) =>
+    inputs.add(encodePathInput({ kind, path: inFolder(hello.cwd, path) }))
+  for (const { path, state } of files) add(state === 'file' ? 'file' : 'presence', path)
+  for (const { entries } of absences) for (const { path } of entries) add('presence', path)
+  for (const { path } of folders) add('presence', path)
   const searched = new Set(programs.keys())
   for (const each of observations) {
-    if (each.kind === 'stat') add(each.stat.kind === 'folder' ? 'n' : 'f', each.path)
-    else if (each.kind === 'no-name') add('n', each.path)
+    if (each.kind === 'stat') add(each.stat.kind === 'folder' ? 'names' : 'file', each.path)
+    else if (each.kind === 'no-name') add('names', each.path)
     else if (each.kind === 'first-in-path') searched.add(each.path.slice(each.path.lastIndexOf('/') + 1))
-    else if (each.kind !== 'replaceable') add('p', each.path)
+    else if (each.kind !== 'replaceable') add('presence', each.path)
   }
   for (const directory of pathFolders(env.get('PATH'), hello.cwd))
-    for (const name of searched) add('p', `${directory}/${name}`)
+    for (const name of searched) add('presence', `${directory}/${name}`)
   return [...inputs]
 }
 

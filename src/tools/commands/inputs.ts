@@ -21,6 +21,18 @@ import { COMMAND_PATHS_MAX } from './command-constants.ts'
 //   h  this machine, until it restarts
 //   d  the offset of the local time from UTC; it marks a result that may hold a date
 
+const PATH_KINDS = { presence: 'p', file: 'f', output: 'r', names: 'n' } as const
+
+/** An input that has a path. */
+export interface PathInput {
+  readonly kind: keyof typeof PATH_KINDS
+  readonly path: string
+}
+
+export function encodePathInput({ kind, path }: PathInput): string {
+  return PATH_KINDS[kind] + path
+}
+
 export const FACTS = ['t', 'w', 's', 'c', 'h', 'd'] as const
 export const MAY_HOLD_DATE = 'd'
 export const OF_THIS_MACHINE = 'h'
@@ -47,8 +59,9 @@ function isInput(value: unknown): value is string {
 export const isInputList = list(isInput, INPUTS_MAX)
 
 /** The paths of the inputs of these kinds. */
-export function pathsAmong(inputs: Iterable<string>, kinds: string): readonly string[] {
-  return Array.from(inputs).flatMap((input) => (kinds.includes(input.charAt(0)) ? input.slice(1) : []))
+export function pathsAmong(inputs: Iterable<string>, ...kinds: readonly PathInput['kind'][]): readonly string[] {
+  const letters: readonly string[] = kinds.map((kind) => PATH_KINDS[kind])
+  return Array.from(inputs).flatMap((input) => (letters.includes(input.charAt(0)) ? input.slice(1) : []))
 }
 
 /** The key of a command whose inputs have these states. Mirrored by `follow_list` in native/lookup.c. */
@@ -59,8 +72,8 @@ export function keyOf(name: Sha256Hex, inputs: readonly string[], states: Readon
 /** The innermost directories that hold an input or were listed. */
 export function foldersOf(inputs: readonly string[]): readonly string[] {
   const folders = new InputFolders()
-  const paths = pathsAmong(inputs, 'pfr').filter((path) => !isOfKernel(path))
+  const paths = pathsAmong(inputs, 'presence', 'file', 'output').filter((path) => !isOfKernel(path))
   folders.addFolders(paths.map((path) => folderOf(path) || '/'))
-  folders.addFolders(pathsAmong(inputs, 'n'))
+  folders.addFolders(pathsAmong(inputs, 'names'))
   return folders.innermostFolders()
 }

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { namesProcessor } from '../shared/observed/processor.ts'
 import { SESSION_VARIABLES, SHELL_VARIABLES } from './command-constants.ts'
@@ -58,7 +58,7 @@ const OVERLAP_BYTES = 128
 
 /** Searches each version of a file once. */
 export class NamedVariables {
-  readonly #byState = new AgingMap<string, Promise<readonly string[] | undefined>>(FILES_MAX)
+  readonly #byState = lruCache<string, Promise<readonly string[] | undefined>>(FILES_MAX)
 
   /** `state` identifies the file's contents. Undefined if it cannot be read any longer. */
   async inFile(path: string, state: string): Promise<readonly string[] | undefined> {

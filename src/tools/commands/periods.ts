@@ -63,14 +63,17 @@ const ZONE_FILE = /\/zoneinfo\/(?:posix\/|right\/)?(.+)$/
 /** glibc looks for a time zone's file when any calendar function is first called, even one for UTC. */
 export function hasUsedCalendar(inputs: readonly string[], env: ReadonlyMap<string, string>): boolean {
   const isZoneElsewhere = /^:?\//.test(env.get('TZ') ?? '') || env.has('TZDIR')
-  return isZoneElsewhere || pathsAmong(inputs, 'pf').some((path) => /^\/etc\/localtime$|\/zoneinfo(?:\/|$)/.test(path))
+  return (
+    isZoneElsewhere ||
+    pathsAmong(inputs, 'presence', 'file').some((path) => /^\/etc\/localtime$|\/zoneinfo(?:\/|$)/.test(path))
+  )
 }
 
 const ANY_OFFSET_MS = Array.from({ length: 26 * 4 + 1 }, (_, quarters) => (quarters - 12 * 4) * 15 * MINUTE_MS)
 
 /** The offsets from UTC that a command may have used: none, the local one, and those of the zones that it has looked for. */
 export function offsetsOf(inputs: readonly string[], localEntry: string, timeMs: number): readonly number[] {
-  const names = pathsAmong(inputs, 'pf').flatMap((path) => ZONE_FILE.exec(path)?.[1] ?? [])
+  const names = pathsAmong(inputs, 'presence', 'file').flatMap((path) => ZONE_FILE.exec(path)?.[1] ?? [])
   const zones = names.filter((name) => !names.some((other) => other.startsWith(`${name}/`)))
   const local = Number(/-?\d+$/.exec(localEntry)?.[0] ?? Number.NaN) * 1000
   const offsets = [0, local, ...zones.map((zone) => offsetOfZone(zone, timeMs))]

@@ -1,6 +1,6 @@
 import { pause } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { count, fields } from '../../base/data/shape.ts'
 import { LAUNCHER_SILENCE_MS, LAUNCHERS_MAX } from '../../base/limits/limits.ts'
 
@@ -9,7 +9,7 @@ const isPending = fields({ pending: count })
 /** Large outputs take a while. The command runner is told to ask again before it would take the node for lost. */
 export class SlowAnswers {
   readonly #clock: Clock
-  readonly #pending = new AgingMap<number, unknown>(LAUNCHERS_MAX)
+  readonly #pending = lruCache<number, Promise<unknown>>(LAUNCHERS_MAX)
   #count = 0
 
   constructor({ clock }: { readonly clock: Clock }) {
@@ -23,7 +23,7 @@ export class SlowAnswers {
     const late = pause(this.#clock, LAUNCHER_SILENCE_MS / 4, answered.signal).then(() => isLate)
     const answer = await Promise.race([work, late]).finally(() => answered.abort())
     if (answer !== isLate) return answer
-    this.#pending.set(++this.#count, work)
+    this.#pending.set(++this.#count, Promise.resolve(work))
     return { pending: this.#count }
   }
 

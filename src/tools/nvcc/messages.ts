@@ -6,7 +6,6 @@ import type { ActionKey } from '../../cache/digest.ts'
 import type { ActionIdentity, DiagnosticsReader } from '../../contract/action.ts'
 import type { RunChanges } from '../../contract/local-run.ts'
 import type { Call } from '../../execution/calls/call.ts'
-import type { LauncherConnection } from '../../execution/calls/launcher-connection.ts'
 import { VERBATIM_READER } from '../../execution/planning/delivery.ts'
 import { disk } from '../../inputs/reads.ts'
 import { isEnglishLocale } from '../cc/diagnostics/message-locale.ts'
@@ -18,8 +17,6 @@ import { isEnglishLocale } from '../cc/diagnostics/message-locale.ts'
 /** The lines of nvcc itself and of ptxas. */
 const NEVER_COLOURED = /^(?:nvcc warning |ptxas (?:info|warning) | +\d+ bytes stack frame, ).*\n/gm
 const TERMINAL_VARIABLES = ['TERM', 'COLORTERM', 'NO_COLOR', 'GCC_URLS', 'TERM_URLS', 'COLUMNS', 'HG_TERMINAL_COLUMNS']
-/** Mirrored in with-terminal.c. */
-const EXIT_NOT_CAPTURED = 125
 
 /** Whether these messages are the same at a terminal and in a pipe. */
 export function isNeverColoured(stderr: Uint8Array): boolean {
@@ -57,19 +54,13 @@ export function messagesOf(launcherPath: string | undefined, call: Call, inPipe:
       yield* [common, coloured]
     },
   }
-  const withTerminal =
-    (start: LauncherConnection['run']): LauncherConnection['run'] =>
-    async (request) => {
-      const child = await start({ ...request, argv: [program, env.get('HG_TERMINAL_COLUMNS') ?? '0', ...request.argv] })
-      return child?.exitCode === EXIT_NOT_CAPTURED ? undefined : child
-    }
   return {
     reader: { ...VERBATIM_READER, isCommon: readerOf(call).isCommon },
     identity: common,
-    capturing: ({ start = (request, run) => run(request), ...changes }) => ({
+    capturing: (changes) => ({
       ...changes,
       // gcc takes the terminal's width from stdin, which a guess lacks.
-      start: (request, run) => start(request, guess ? run : withTerminal(run)),
+      terminal: guess ? undefined : { program, columns: env.get('HG_TERMINAL_COLUMNS') ?? '0' },
       async inspect(produced) {
         if (suitsBoth(produced.result)) return produced
         return guess ? { reason: 'terminal' } : { ...produced, identity: coloured }

@@ -1,7 +1,7 @@
 import { machine } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { sha256 } from '../../base/data/digest.ts'
-import { hasText } from '../../base/files/large-files.ts'
+import { hasText } from '../../base/files/has-text.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { disk } from '../../inputs/reads.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'

@@ -1,4 +1,4 @@
-import { AgingMap } from '../../base/collections/aging-map.ts'
+import { type LruCache, lruCache } from '../../base/collections/lru-cache.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import { observerBeside } from '../../observer/observer-program.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
@@ -19,9 +19,9 @@ export interface RustcComponents extends RustcClientComponents {
   /** Finds out what `native` means to a rustc. */
   readonly askProcessor: (driver: string) => Promise<string>
   /** For the dependency file of a crate whose macro read one of the user's variables, the name of that variable. */
-  readonly secrets: AgingMap<string, string>
+  readonly secrets: LruCache<string, string>
   /** The digests of outputs that hold no secret. The cache may not have them yet. */
-  readonly cleared: AgingMap<string, true>
+  readonly cleared: LruCache<string, true>
   /** For the metadata of each running compile, a function that tells whether it holds no secret. */
   readonly compiling: Map<string, () => boolean>
 }
@@ -33,8 +33,8 @@ export function rustcComponents(node: RustcClientComponents): RustcComponents {
     ...node,
     observerDirectory: observerBeside(node.launcherPath),
     askProcessor: (driver) => nativeProcessor(node, driver),
-    secrets: new AgingMap(CRATES_MAX),
-    cleared: new AgingMap(CRATES_MAX),
+    secrets: lruCache(CRATES_MAX),
+    cleared: lruCache(CRATES_MAX),
     compiling: new Map(),
   }
 }

@@ -1,6 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import { sha256 } from '../../base/data/digest.ts'
-import { hasText } from '../../base/files/large-files.ts'
+import { hasText } from '../../base/files/has-text.ts'
 import { allHomes } from '../../base/system/user-home.ts'
 import { disk } from '../../inputs/reads.ts'
 import { compilerLibraries } from '../../toolchain/compiler-libraries.ts'

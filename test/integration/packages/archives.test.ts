@@ -22,11 +22,11 @@ function scratch(t: TestContext) {
   return { folder, write, run }
 }
 
-test('tar reads the archive: files of any size, readable by all, owned by root', (t) => {
+test('tar reads the archive: files of any size, readable by all, owned by root', async (t) => {
   const { folder, write, run } = scratch(t)
   const sizes = [0, 1, 511, 512, 513]
   for (const size of sizes) write(`top/größe/${size}`, 'x'.repeat(size), size === 1 ? 0o700 : 0o600)
-  writeFileSync(join(folder, 'a.tar.gz'), tarGzipped(tarEntries(folder, 'top')))
+  writeFileSync(join(folder, 'a.tar.gz'), await tarGzipped(tarEntries(folder, 'top')))
   const listing = run('tar', '--numeric-owner', '-tvzf', 'a.tar.gz')
   assert.match(listing, /^-rwxr-xr-x +0[/ ]+0 .*\/1$/m)
   assert.match(listing, /^-rw-r--r-- +0[/ ]+0 .*\/513$/m)
@@ -37,14 +37,14 @@ test('tar reads the archive: files of any size, readable by all, owned by root',
 
 test('the .deb is made without any program, and installs its AppArmor profile where it is understood', {
   skip: NO_DPKG,
-}, (t) => {
+}, async (t) => {
   const { folder, write, run } = scratch(t)
   write('root/usr/lib/hybridgrid/bin/hg', '#!/bin/sh\n', 0o755)
   linkPrograms(join(folder, 'root'), 'lib/hybridgrid')
   const { PATH } = process.env
   process.env.PATH = folder
   try {
-    makeDebianPackage({
+    await makeDebianPackage({
       version: '1.0.0',
       architecture: 'arm64',
       root: join(folder, 'root'),
@@ -76,11 +76,18 @@ test('the .deb is made without any program, and installs its AppArmor profile wh
   assert.equal(maintain('postrm', 'remove', 'true'), false)
 })
 
-test('the .deb provides hg while Mercurial is not installed, and never stands in its way', { skip: NO_DPKG }, (t) => {
+test('the .deb provides hg while Mercurial is not installed, and never stands in its way', {
+  skip: NO_DPKG,
+}, async (t) => {
   const { folder, write, run } = scratch(t)
   write('root/usr/lib/hybridgrid/bin/hg', 'ours', 0o755)
   linkPrograms(join(folder, 'root'), 'lib/hybridgrid')
-  makeDebianPackage({ version: '1.0.0', architecture: 'all', root: join(folder, 'root'), file: join(folder, 'a.deb') })
+  await makeDebianPackage({
+    version: '1.0.0',
+    architecture: 'all',
+    root: join(folder, 'root'),
+    file: join(folder, 'a.deb'),
+  })
   write('other/usr/bin/hg', 'Mercurial', 0o755)
   write(
     'other/DEBIAN/control',

@@ -3,7 +3,7 @@ import { appendFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { Socket } from 'node:net'
 import os from 'node:os'
-import { Worker } from 'node:worker_threads'
+import { MessagePort } from 'node:worker_threads'
 
 const CORES = 16
 const [core] = os.cpus()
@@ -22,9 +22,8 @@ Socket.prototype.write = function (frame, ...rest) {
   return write.call(this, frame, ...rest)
 }
 
-const { postMessage } = Worker.prototype
-Worker.prototype.postMessage = function (request, ...rest) {
-  if (request.searchPath) this.once('message', () => note('scan'))
+const { postMessage } = MessagePort.prototype
+MessagePort.prototype.postMessage = function (request, ...rest) {
+  if (request?.task?.searchPath) note('scan')
   return postMessage.call(this, request, ...rest)
 }
-Worker.prototype.setMaxListeners(0)

@@ -15,9 +15,9 @@ test('the latest layout survives a restart, and replaces a damaged file', async 
   const open = () => new RecentManifests({ clock: systemClock, log: silentLog, file: { read: () => saved, write } })
   const layout = { digest: 'd', key: sha256('') as ActionKey, site: undefined, directories: ['/é'], outputs: ['a.o'] }
   const recentManifests = open()
-  assert.equal(recentManifests.find('d'), undefined)
+  assert.equal(recentManifests.get('d'), undefined)
   recentManifests.remember({ ...layout, directories: ['/earlier'] })
   recentManifests.remember(layout)
   await recentManifests.flush()
-  assert.deepEqual(decode(open().find('d') ?? new Uint8Array()), layout)
+  assert.deepEqual(decode(open().get('d') ?? new Uint8Array()), layout)
 })

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { AgingMap } from '../../../src/base/collections/aging-map.ts'
 import { isSettled } from '../../../src/base/files/settled.ts'
 import { PathTable } from '../../../src/inputs/path-table.ts'
 import { DIRECTIVES } from '../../../src/tools/cc/includes/scan-directives.ts'
@@ -140,27 +139,5 @@ describe('timestamps have settled', () => {
     assert.ok(!isSettled({ mtimeMs: 9_000, ctimeMs: 0 }, 10_000))
     assert.ok(!isSettled({ mtimeMs: 0, ctimeMs: 20_000 }, 10_000), 'a clock that went back')
     assert.ok(isSettled({ mtimeMs: 20_000, ctimeMs: 0 }, 10_000), 'a file from the future')
-  })
-})
-
-describe('AgingMap', () => {
-  test('keeps what was used last, and at most twice its capacity', () => {
-    const map = new AgingMap<number, number>(10)
-    for (let key = 0; key < 1_000; key += 1) {
-      map.set(key, key)
-      map.get(0)
-    }
-    const kept = Array.from({ length: 1_000 }, (_, key) => key).filter((key) => map.get(key) !== undefined)
-    assert.ok(kept.length <= 20, `${kept.length} kept`)
-    for (const key of [0, 999, 998, 991]) assert.ok(kept.includes(key), `${key}`)
-  })
-
-  test('deletes entries', () => {
-    const map = new AgingMap<string, number>(1)
-    map.set('old', 1)
-    map.set('young', 2)
-    map.delete('old')
-    map.delete('young')
-    assert.deepEqual([map.get('old'), map.get('young')], [undefined, undefined])
   })
 })

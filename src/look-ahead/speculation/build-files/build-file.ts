@@ -1,4 +1,4 @@
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { type FileMark, isSameStat, type SyncFiles } from '../../../base/files/sync-files.ts'
 import {
   BUILD_FILE_BYTES_MAX,
@@ -63,10 +63,10 @@ export class BuildFileReader {
   #ceiling = Number.POSITIVE_INFINITY
   #pausedAt = 0
   /** Sub-makes include the same files again and again. */
-  readonly #texts = new AgingMap<string, { mark: FileMark; text: string }>(KEPT_BYTES, ({ text }) => text.length)
+  readonly #texts = lruCache<string, { mark: FileMark; text: string }>(KEPT_BYTES, ({ text }) => text.length)
   /** The names of work that `ifAffordable` gave up. A recursive variable asks again for every recipe. */
   readonly #unaffordable = new Set<string>()
-  readonly #words = new AgingMap<string, string>(KEPT_BYTES, ({ length }) => length)
+  readonly #words = lruCache<string, string>(KEPT_BYTES, ({ length }) => length)
 
   constructor(files: BuildFileAccess) {
     this.files = files

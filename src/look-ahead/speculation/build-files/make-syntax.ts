@@ -1,4 +1,4 @@
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { KEPT_BYTES } from './build-file.ts'
 
 /** A logical line of a makefile. */
@@ -46,8 +46,8 @@ interface Template {
 
 /** Parses the texts of makefiles, and keeps the results, because sub-makes and recipes use the same ones again. */
 export class MakeSyntax {
-  readonly #lines = new AgingMap<string, { lines: MakeLine[]; length: number }>(KEPT_BYTES, ({ length }) => length)
-  readonly #templates = new AgingMap<string, Template>(KEPT_BYTES, ({ length }) => length)
+  readonly #lines = lruCache<string, { lines: MakeLine[]; length: number }>(KEPT_BYTES, ({ length }) => length)
+  readonly #templates = lruCache<string, Template>(KEPT_BYTES, ({ length }) => length)
 
   linesOf(text: string): IterableIterator<MakeLine> {
     return this.#lines.get(text)?.lines.values() ?? this.#splitLines(text)

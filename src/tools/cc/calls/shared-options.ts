@@ -1,4 +1,4 @@
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { getOrInsert, oncePerObject } from '../../../base/collections/memoize.ts'
 import type { OptionTable } from '../option-allowlist/option.ts'
 import type { ClassifiedOption } from './invocation.ts'
@@ -6,7 +6,7 @@ import type { ClassifiedOption } from './invocation.ts'
 /** The options of a few hundred targets. */
 const KEPT_MAX_LENGTH = 1024 * 1024
 
-const lists = new AgingMap<string, { readonly options: readonly ClassifiedOption[]; readonly length: number }>(
+const lists = lruCache<string, { readonly options: readonly ClassifiedOption[]; readonly length: number }>(
   KEPT_MAX_LENGTH,
   ({ length }) => length,
 )
@@ -31,7 +31,6 @@ export const argsOf = oncePerObject((options: readonly Pick<ClassifiedOption, 'a
 const ARGUMENT_MIN_LENGTH = 1024
 
 /** By argument, the options of a table that mean the same wherever they stand. Most are in every call of a build. */
-export const plainOptionsOf = oncePerObject(
-  (_table: OptionTable) =>
-    new AgingMap<string, ClassifiedOption>(KEPT_MAX_LENGTH, ({ args }) => ARGUMENT_MIN_LENGTH + args.join().length),
+export const plainOptionsOf = oncePerObject((_table: OptionTable) =>
+  lruCache<string, ClassifiedOption>(KEPT_MAX_LENGTH, ({ args }) => ARGUMENT_MIN_LENGTH + args.join().length),
 )

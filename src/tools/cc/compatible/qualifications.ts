@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { pause } from '../../../base/async/repeat.ts'
 import { RunningTasks } from '../../../base/async/running-tasks.ts'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { type LruCache, lruCache } from '../../../base/collections/lru-cache.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits/limits.ts'
@@ -76,14 +76,14 @@ export class Qualifications implements QualifiedCompilers {
   readonly #verdicts: Verdicts
   readonly #running = new Map<string, RunningProbe>()
   /** The node's environment may be to blame for these, so they get no verdict until a compile asks. */
-  readonly #failedEarly = new AgingMap<string, true>(COMPATIBLE_VERDICTS_MAX)
-  readonly #uses = new AgingMap<string, CompilerUse & { readonly at: number }>(USES_MAX)
+  readonly #failedEarly = lruCache<string, true>(COMPATIBLE_VERDICTS_MAX)
+  readonly #uses = lruCache<string, CompilerUse & { readonly at: number }>(USES_MAX)
   /** By subject and peer, because another peer with the same compiler may answer. */
-  readonly #unanswered = new AgingMap<string, Unanswered>(REMEMBERED_MAX)
+  readonly #unanswered = lruCache<string, Unanswered>(REMEMBERED_MAX)
   /** The client keys that each recent build has asked about. */
-  readonly #builds = new AgingMap<string, ReadonlySet<string>>(REMEMBERED_MAX)
+  readonly #builds = lruCache<string, ReadonlySet<string>>(REMEMBERED_MAX)
   /** The clang that each recent build used last, with or without compatible compilers. */
-  readonly #clangs = new AgingMap<string, Toolchain>(REMEMBERED_MAX)
+  readonly #clangs = lruCache<string, Toolchain>(REMEMBERED_MAX)
   #lastClang: Toolchain | undefined
   readonly #tasks = new RunningTasks()
   readonly #stopping = new AbortController()
@@ -257,8 +257,8 @@ export class Qualifications implements QualifiedCompilers {
   }
 }
 
-function newAnswers(): AgingMap<string, { readonly at: number; readonly compilers: readonly AnnouncedToolchain[] }> {
-  return new AgingMap(REMEMBERED_MAX)
+function newAnswers(): LruCache<string, { readonly at: number; readonly compilers: readonly AnnouncedToolchain[] }> {
+  return lruCache(REMEMBERED_MAX)
 }
 
 /** With LTO the linker generates the code, so that probe does not replace the one with a native object. */

@@ -1,10 +1,9 @@
-import { encode } from 'cborg'
-import { count, fields, list, nullable, number, type Shaped, text, word } from '../../../base/data/shape.ts'
+import { count, fields, nullable, number, type Shaped, text, word } from '../../../base/data/shape.ts'
 import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits/limits.ts'
 import { FORMAT_VERSIONS } from '../../../base/state/format-versions.ts'
-import { SavedState, type SavedStateComponents } from '../../../base/state/saved-state.ts'
+import type { SavedStateComponents } from '../../../base/state/saved-state.ts'
+import { SavedMap } from '../../../cache/saved-map.ts'
 import type { NodeState } from '../../../inputs/node-state.ts'
-import { decodeAs } from '../../../protocols/cbor.ts'
 import type { ToolchainId } from '../../../toolchain/toolchain.ts'
 
 /** Raise it when the file or the probes change: every compiler is then probed again. */
@@ -24,7 +23,6 @@ const isVerdict = fields({
   /** Milliseconds since 1970. */
   at: number,
 })
-const isFile = fields({ format: count, verdicts: list(isVerdict, COMPATIBLE_VERDICTS_MAX) })
 
 /** How one probe last ended. */
 export type Verdict = Shaped<typeof isVerdict>
@@ -42,17 +40,19 @@ const FAILURES = 'incompatible compilers'
 
 /** The results of probes, kept across restarts. A file that is damaged or has another format counts as empty. */
 export class Verdicts {
-  readonly #saved: SavedState
   readonly #nodeState: NodeState | undefined
-  /** The latest last. */
-  readonly #byKey = new Map<string, Verdict>()
+  readonly #byKey: SavedMap<Verdict>
 
   constructor(components: VerdictsComponents) {
     this.#nodeState = components.nodeState
-    this.#saved = new SavedState(components, () => encode({ format: FORMAT, verdicts: this.all() }))
-    const stored = decodeAs(isFile, components.file.read())
-    if (stored?.format === FORMAT) for (const verdict of stored.verdicts) this.#byKey.set(subjectKey(verdict), verdict)
-    for (const [key, { failure }] of this.#byKey) if (failure !== null) this.#nodeState?.add(FAILURES, key)
+    const file = { field: 'verdicts', header: { format: FORMAT } }
+    this.#byKey = new SavedMap(components, {
+      shape: isVerdict,
+      keyOf: subjectKey,
+      max: COMPATIBLE_VERDICTS_MAX,
+      ...file,
+    })
+    for (const verdict of this.all()) if (verdict.failure !== null) this.#nodeState?.add(FAILURES, subjectKey(verdict))
   }
 
   of(subject: Subject): Verdict | undefined {
@@ -65,20 +65,16 @@ export class Verdicts {
   }
 
   all(): readonly Verdict[] {
-    return [...this.#byKey.values()]
+    return this.#byKey.all()
   }
 
   add({ failure, ...verdict }: Verdict): void {
     const key = subjectKey(verdict)
     if (failure !== null && !this.#byKey.get(key)?.failure) this.#nodeState?.add(FAILURES, key)
-    this.#byKey.delete(key)
-    this.#byKey.set(key, { ...verdict, failure: failure && { ...failure, why: failure.why.slice(0, WHY_MAX_LENGTH) } })
-    const [oldest] = this.#byKey.keys()
-    if (this.#byKey.size > COMPATIBLE_VERDICTS_MAX && oldest !== undefined) this.#byKey.delete(oldest)
-    this.#saved.changed()
+    this.#byKey.set({ ...verdict, failure: failure && { ...failure, why: failure.why.slice(0, WHY_MAX_LENGTH) } })
   }
 
   flush(): Promise<void> {
-    return this.#saved.flush()
+    return this.#byKey.flush()
   }
 }

@@ -1,6 +1,6 @@
 import { withDeadline } from '../../../base/async/deadline.ts'
 import type { Clock } from '../../../base/clock.ts'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { text } from '../../../base/data/shape.ts'
 import { HybridgridError, messageOf } from '../../../base/errors.ts'
 import {
@@ -31,7 +31,7 @@ export interface ToolchainDescriptionsComponents extends BehaviourComponents {
 export class ToolchainDescriptions {
   readonly #components: ToolchainDescriptionsComponents
   /** Each is computed once, on the first request. */
-  readonly #own = new AgingMap<ToolchainId, Promise<ToolchainDescription | undefined>>(TOOLCHAINS_MAX)
+  readonly #own = lruCache<ToolchainId, Promise<ToolchainDescription | undefined>>(TOOLCHAINS_MAX)
   /** Compilers are probed one at a time, to keep the load low. */
   #latest: Promise<unknown> = Promise.resolve()
 

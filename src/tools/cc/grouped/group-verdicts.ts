@@ -1,6 +1,6 @@
 import { encode } from 'cborg'
 import { RunningTasks } from '../../../base/async/running-tasks.ts'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { count, fields, list, nullable, text } from '../../../base/data/shape.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { FORMAT_VERSIONS } from '../../../base/state/format-versions.ts'
@@ -37,7 +37,7 @@ export class GroupVerdicts {
   readonly #saved: SavedState
   /** Null for a pass. A probe's key is the toolchain and the mode, and a sample's the toolchain alone. */
   readonly #failures = new Map<string, string | null>()
-  readonly #probedAt = new AgingMap<string, number>(VERDICTS_MAX)
+  readonly #probedAt = lruCache<string, number>(VERDICTS_MAX)
   #made: { readonly id: string; readonly withdraw: () => void }[] = []
   readonly #tasks = new RunningTasks()
   readonly #stopping = new AbortController()

@@ -1,4 +1,4 @@
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import {
   INCLUDE_COMPUTED_ROUNDS_MAX,
   INCLUDE_GRAPH_FILES_MAX,
@@ -43,9 +43,9 @@ export class IncludeScanner {
   readonly #files: PathTable
   readonly #threads: ScanThreads
   #shared = new SharedTables()
-  #graphs = new AgingMap<string, IncludeGraph>(INCLUDE_GRAPHS_MAX / 2)
+  #graphs = lruCache<string, IncludeGraph>(INCLUDE_GRAPHS_MAX)
   /** How many leading directories each search path can skip, if that has proved to be fewer than at first. */
-  readonly #skippable = new AgingMap<string, number>(SEARCH_ANSWERS_MAX)
+  readonly #skippable = lruCache<string, number>(SEARCH_ANSWERS_MAX)
 
   constructor({ files, scanLarge, scanAhead }: ScanThreads & { readonly files: PathTable }) {
     this.#files = files
@@ -135,7 +135,7 @@ export class IncludeScanner {
   #graph(family: ClosureRequest['family'], searchPath: SearchPath): IncludeGraph {
     if (this.#shared.size > INCLUDE_PATHS_MAX / 2) {
       this.#shared = new SharedTables()
-      this.#graphs = new AgingMap(INCLUDE_GRAPHS_MAX / 2)
+      this.#graphs = lruCache(INCLUDE_GRAPHS_MAX)
     }
     const key = `${family} ${searchPath.key}`
     const cached = this.#graphs.get(key)

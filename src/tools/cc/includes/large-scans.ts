@@ -1,57 +1,25 @@
-import { join } from 'node:path'
-import { Worker } from 'node:worker_threads'
+import { moduleBeside, ThreadPool } from '../../../base/async/thread-pool.ts'
 import type { ReadLarge } from '../../../inputs/path-table.ts'
 import type { DirectiveScan } from './directive-scan.ts'
-import type { SavedFile } from './saved-memory.ts'
 import type { CrawlThread } from './scan-ahead.ts'
+import type * as tasks from './scan-tasks.ts'
 
 export type ScanLarge = ReadLarge<DirectiveScan>
 
-/** scripts/bundle-programs.ts puts the bundled program beside the bundle of this file. */
-const PROGRAM = join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? 'scan-thread.ts' : 'scan-thread.js')
+const filename = moduleBeside(import.meta, 'scan-tasks')
 
 /** Scans one file at a time, each in a new thread, whose end frees its memory at once. */
 export function scansInThreads(): ScanLarge {
-  let last: ReturnType<ScanLarge> = Promise.resolve(undefined)
-  return (path) => {
-    last = last.then(() => scanInThread(path)).catch(() => undefined) // The caller then scans it itself.
-    return last
-  }
-}
-
-function scanInThread(path: string): ReturnType<ScanLarge> {
-  return new Promise((resolve, reject) => {
-    new Worker(PROGRAM, { workerData: path })
-      .on('message', resolve)
-      .on('error', reject)
-      .on('exit', () => resolve(undefined))
-  })
+  const threads = new ThreadPool<typeof tasks>({ filename, maxThreads: 1, isolateWorkers: true })
+  return (path) => threads.run('scanFile', path).catch(() => undefined) // The caller then scans it itself.
 }
 
 /** Starts a thread for `headerCrawl`. If that fails, it finds nothing, and callers do the work themselves. */
 export function startCrawlThread(known: readonly string[]): CrawlThread {
-  const waiting: ((files: readonly SavedFile[]) => void)[] = []
-  let worker: Worker | undefined
-  const onEnd = () => {
-    worker = undefined
-    for (const resolve of waiting.splice(0)) resolve([])
-  }
-  try {
-    worker = new Worker(PROGRAM, { workerData: known })
-    worker
-      .on('message', (answer) => waiting.shift()?.(answer))
-      .on('error', onEnd)
-      .on('exit', onEnd)
-  } catch {
-    // A process may be denied another thread.
-  }
+  const thread = new ThreadPool<typeof tasks>({ filename, minThreads: 1, maxThreads: 1 })
+  const unsent = [...known]
   return {
-    crawl: (request) =>
-      new Promise((resolve) => {
-        waiting.push(resolve)
-        if (worker === undefined) onEnd()
-        else worker.postMessage(request)
-      }),
-    end: () => void worker?.terminate(),
+    crawl: (request) => thread.run('crawl', { ...request, known: unsent.splice(0) }).catch(() => []),
+    end: () => thread.stop(),
   }
 }

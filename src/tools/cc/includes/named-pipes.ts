@@ -1,4 +1,4 @@
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { isSettled } from '../../../base/files/settled.ts'
 import { type FileStat, isSameFile } from '../../../base/files/sync-files.ts'
 import { INCLUDE_FOLDERS_MAX } from '../../../base/limits/limits.ts'
@@ -20,7 +20,7 @@ interface Listed {
 /** Finds the named pipes that an `#include` of an unknown name could open. A pipe can be read only once. */
 export class NamedPipes {
   readonly #files: PathTable
-  readonly #listed = new AgingMap<string, Listed>(INCLUDE_FOLDERS_MAX / 2)
+  readonly #listed = lruCache<string, Listed>(INCLUDE_FOLDERS_MAX)
 
   constructor({ files }: { readonly files: PathTable }) {
     this.#files = files

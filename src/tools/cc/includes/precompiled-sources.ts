@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { PRECOMPILED_KNOWN_MAX } from '../../../base/limits/cache-limits.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { Fact, PathTable } from '../../../inputs/path-table.ts'
@@ -23,7 +23,7 @@ const IS_PROGRAM: Fact<boolean> = {
 export class PrecompiledSources {
   readonly #files: PathTable
   /** By the precompiled header's normalized path. */
-  readonly #sources = new AgingMap<string, PrecompiledSource>(PRECOMPILED_KNOWN_MAX / 2)
+  readonly #sources = lruCache<string, PrecompiledSource>(PRECOMPILED_KNOWN_MAX)
 
   constructor({ files }: { readonly files: PathTable }) {
     this.#files = files

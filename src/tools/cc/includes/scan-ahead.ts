@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { CrawlRequest } from './header-crawl.ts'
@@ -40,7 +40,7 @@ export class ScanAhead {
   readonly #components: ScanAheadComponents
   readonly #isEager: boolean
   readonly #stopping = new AbortController()
-  readonly #crawled = new AgingMap<string, true>(SOURCES_MAX)
+  readonly #crawled = lruCache<string, true>(SOURCES_MAX)
   #burst = { since: Number.NEGATIVE_INFINITY, scans: 0 }
   #thread: CrawlThread | undefined
   readonly #requests = { begun: 0, ended: 0 }

@@ -1,5 +1,5 @@
 import { isAbsolute } from 'node:path'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { SEARCH_ANSWERS_MAX } from '../../../base/limits/limits.ts'
 import { absolutePath } from '../../../base/paths/file-name.ts'
@@ -81,7 +81,7 @@ export class SearchPaths {
   readonly #files: SearchPathsComponents['files']
   readonly #processes: ToolchainProcesses
   readonly #queries: Queries
-  readonly #results = new AgingMap<string, CachedResult>(SEARCH_ANSWERS_MAX / 2)
+  readonly #results = lruCache<string, CachedResult>(SEARCH_ANSWERS_MAX)
   readonly #watchers = new WeakMap<DefaultSearchPath, (pass: number) => boolean>()
 
   constructor({ files, processes, queries }: SearchPathsComponents) {

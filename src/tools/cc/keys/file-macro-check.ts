@@ -25,7 +25,7 @@ export function fileMacroCheck({ layout, suspects, family, preprocess }: FileMac
   // Change the number with the rules of `namedDirectories` and `hiddenFromText`.
   const digest = `named 3 ${layout.digest}`
   const finding = (recent: RecentManifests | undefined) => {
-    const bytes = recent?.find(digest)
+    const bytes = recent?.get(digest)
     return bytes && decodeAs(isFinding, bytes)
   }
   let running: Promise<void> | undefined

@@ -101,7 +101,7 @@ export function layoutLookups(
         if (check.allows(earlier, recent)) yield lookup
       }
       for (const each of own()) {
-        const last = decodeManifest(recent?.find(each.layout.digest))
+        const last = decodeManifest(recent?.get(each.layout.digest))
         if (last !== undefined && last.key !== key && !found.has(last.key))
           yield* lookupsOf(each, last, { isLocal: true })
       }

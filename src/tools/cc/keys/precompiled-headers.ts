@@ -1,6 +1,6 @@
 import type { InputTree, TreeFile } from '../../../action/input-tree.ts'
 import { Tree } from '../../../action/tree.ts'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { isSha256, type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
 import { parseJson } from '../../../base/data/json.ts'
@@ -47,7 +47,7 @@ const isLayout = fields({ digest: text, cwd: text, directories: texts, naming: t
 export class PrecompiledHeaders {
   readonly #cache: PrecompiledHeadersComponents['cache']
   /** Origins by header digest. */
-  readonly #origins = new AgingMap<Sha256Hex, PrecompiledOrigin>(PRECOMPILED_KNOWN_MAX / 2)
+  readonly #origins = lruCache<Sha256Hex, PrecompiledOrigin>(PRECOMPILED_KNOWN_MAX)
   readonly #marked = new WeakMap<InputTree, InputTree>()
   /** Headers that have been written but not yet recorded. */
   readonly #fresh = new Set<Promise<void>>()

@@ -1,4 +1,4 @@
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { absolutePath, folderOf } from '../../../base/paths/file-name.ts'
@@ -74,7 +74,7 @@ const LINKER_KIND = { of: linkerKind, keptMax: 256 }
 export class LinkClosures {
   readonly #files: PathTable
   readonly #components: LinkerAnswersComponents
-  readonly #hidesInputs = new AgingMap<Sha256Hex, boolean>(PARTS_MAX / 2)
+  readonly #hidesInputs = lruCache<Sha256Hex, boolean>(PARTS_MAX)
 
   constructor(components: LinkerAnswersComponents) {
     this.#files = components.files

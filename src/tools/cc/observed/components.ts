@@ -1,4 +1,4 @@
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { type LruCache, lruCache } from '../../../base/collections/lru-cache.ts'
 import { OPTION_SETS_MAX } from '../../../base/limits/limits.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { Queries } from '../../../toolchain/queries.ts'
@@ -18,9 +18,9 @@ export interface PortableOptions {
 export interface CcObserving extends ObservingComponents {
   readonly drivers: Pick<Drivers, 'run'>
   readonly queries: Queries
-  readonly portableOptions: AgingMap<string, PortableOptions>
+  readonly portableOptions: LruCache<string, PortableOptions>
 }
 
 export function ccObserving(components: ObservingComponents & Pick<CcObserving, 'drivers' | 'queries'>): CcObserving {
-  return { ...components, portableOptions: new AgingMap(OPTION_SETS_MAX) }
+  return { ...components, portableOptions: lruCache(OPTION_SETS_MAX) }
 }

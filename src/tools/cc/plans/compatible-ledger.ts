@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 
 const ENTRIES_MAX = 256
 /** The decay of the moving average per compile. */
@@ -18,9 +18,9 @@ const SLACK = { ms: 1_000, share: 0.1 }
 /** What recent compiles with compatible compilers cost and how they ended. The keys name the compilers and the language. */
 export class CompatibleLedger {
   readonly #clock: Pick<Clock, 'now'>
-  readonly #returned = new AgingMap<string, { readonly share: number; readonly pausedUntil: number }>(ENTRIES_MAX)
-  readonly #clientCosts = new AgingMap<string, { readonly ms: number; readonly at: number }>(ENTRIES_MAX)
-  readonly #buildStarts = new AgingMap<string, number>(ENTRIES_MAX)
+  readonly #returned = lruCache<string, { readonly share: number; readonly pausedUntil: number }>(ENTRIES_MAX)
+  readonly #clientCosts = lruCache<string, { readonly ms: number; readonly at: number }>(ENTRIES_MAX)
+  readonly #buildStarts = lruCache<string, number>(ENTRIES_MAX)
 
   constructor({ clock }: { readonly clock: Pick<Clock, 'now'> }) {
     this.#clock = clock

@@ -1,4 +1,4 @@
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 
 const MIB = 1024 * 1024
 /** Asking the driver and checking the system's libraries takes a third of this for a new link. */
@@ -12,8 +12,8 @@ const STEPS_MAX = 4_000
 
 /** Decides from earlier links whether a link without LTO is slow enough to be cached. A step is an output's path. */
 export class LinkCosts {
-  readonly #measured = new AgingMap<string, number>(STEPS_MAX / 2)
-  readonly #repeated = new AgingMap<string, true>(STEPS_MAX / 2)
+  readonly #measured = lruCache<string, number>(STEPS_MAX)
+  readonly #repeated = lruCache<string, true>(STEPS_MAX)
 
   /** Notes that a link had to run a second time to print its warnings at a terminal. */
   noteRepeated(step: string): void {

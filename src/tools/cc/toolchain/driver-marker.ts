@@ -1,4 +1,4 @@
-import { hasText } from '../../../base/files/large-files.ts'
+import { hasText } from '../../../base/files/has-text.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { FAMILY_NAMES } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'

@@ -1,5 +1,5 @@
 import { isAbsolute } from 'node:path'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { getOrInsert, memoize, oncePerObject } from '../../../base/collections/memoize.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { HARMLESS_VALUES_MAX, OBSERVED_VARIABLES_MAX, OPTION_SETS_MAX } from '../../../base/limits/limits.ts'
@@ -65,7 +65,7 @@ interface Observations {
  */
 export class EnvironmentEffects {
   readonly #components: EnvironmentEffectsComponents
-  readonly #observations = new AgingMap<string, Observations>(OPTION_SETS_MAX / 2)
+  readonly #observations = lruCache<string, Observations>(OPTION_SETS_MAX)
 
   constructor(components: EnvironmentEffectsComponents) {
     this.#components = components

@@ -1,6 +1,6 @@
 import { basename, delimiter, dirname } from 'node:path'
 import { sha256 } from '../../../base/data/digest.ts'
-import { hasText } from '../../../base/files/large-files.ts'
+import { hasText } from '../../../base/files/has-text.ts'
 import { isCxxDriver } from '../../../toolchain/compiler-names.ts'
 import { type CompilerFamily, FAMILY_NAMES, type ToolchainId } from '../../../toolchain/toolchain.ts'
 import { isBinary } from '../../../toolchain/toolchain-driver.ts'

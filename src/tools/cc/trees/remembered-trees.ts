@@ -1,4 +1,4 @@
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { TREES_REMEMBERED_MAX, TREES_REMEMBERED_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { type ExaminedPaths, ungrouped } from './closure-tree.ts'
@@ -21,7 +21,7 @@ interface CacheEntry<T> {
  */
 export class RememberedTrees<T> {
   readonly #files: PathTable
-  readonly #cache = new AgingMap<string, CacheEntry<T>>(TREES_REMEMBERED_MAX_BYTES / 2, bytesOf)
+  readonly #cache = lruCache<string, CacheEntry<T>>(TREES_REMEMBERED_MAX_BYTES, bytesOf)
 
   constructor({ files }: { readonly files: PathTable }) {
     this.#files = files

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { EQUIVALENCE_RETRY_MS, EQUIVALENT_TOOLCHAINS_MAX } from '../../../base/limits/limits.ts'
 import type { Logger } from '../../../base/log.ts'
@@ -47,9 +47,9 @@ interface Wanted {
  */
 export class EquivalentToolchains {
   readonly #components: EquivalentToolchainsComponents
-  readonly #found = new AgingMap<ToolchainId, Equivalent>(EQUIVALENT_TOOLCHAINS_MAX)
+  readonly #found = lruCache<ToolchainId, Equivalent>(EQUIVALENT_TOOLCHAINS_MAX)
   /** Until when a failed comparison is not repeated. */
-  readonly #retryAt = new AgingMap<string, number>(8 * EQUIVALENT_TOOLCHAINS_MAX)
+  readonly #retryAt = lruCache<string, number>(8 * EQUIVALENT_TOOLCHAINS_MAX)
   readonly #stopping = new AbortController()
   #unsubscribe: (() => void) | undefined
   #looking: Promise<void> | undefined

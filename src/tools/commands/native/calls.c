@@ -112,22 +112,47 @@ static void before_call(struct thread *thread) {
   int fd = (int)argument(thread, thread->rule->fd);
   check_rings(thread);
   if (has_path(action)) before_path_call(thread);
-  if (action == READ || action == TRANSFER || (action == MAP && (thread->args[3] & MAP_ANONYMOUS) == 0)) before_read(thread, fd);
-  if (writes(action) || action == TRANSFER) before_write(thread, action == TRANSFER ? (int)argument(thread, thread->rule->second_fd) : fd);
-  if (action == CONTROL_DEVICE) check_device_request(thread, fd);
-  if (action == CONTROL_FILE) check_file_request(thread, fd);
-  if (action == LOCK) check_lock(thread, fd);
-  if (action == POLL) check_poll(thread);
-  if (action == SELECT) check_select(thread);
-  if (action == ON_PROCESS && fd != 0 && !is_traced_thread(fd)) give_up("outside-input", "another process");
-  if (action == CLONE || action == CLONE3) check_clone(thread);
-  if (action == SIGNAL && !is_traced_thread((pid_t)thread->args[0])) give_up("side-effect", "a signal to another process");
-  if ((action == SOCKET && thread->args[0] != AF_UNIX) || (action == SEND && thread->args[4] != 0)) give_up("side-effect", "the network");
-  if (action == CONNECT) check_connect(thread);
-  if (action == COUNT_CORES) note_fact("c");
-  /* The thread would get the ID of its process, which the kernel tells only to a tracer that reaps its stops. */
-  if (action == EXECUTE && syscall(SYS_tgkill, thread->id, thread->id, 0) < 0) give_up("unobservable", "a thread that starts a program in its own process");
-  if (action == DEBUG) give_up("unobservable", "a debugger");
+  switch (action) {
+  case READ: before_read(thread, fd); break;
+  case MAP:
+    if ((thread->args[3] & MAP_ANONYMOUS) == 0) before_read(thread, fd);
+    break;
+  case TRANSFER:
+    before_read(thread, fd);
+    before_write(thread, (int)argument(thread, thread->rule->second_fd));
+    break;
+  case WRITE_BYTES:
+  case WRITE_PARTS:
+  case WRITE_AT:
+  case SEND:
+    before_write(thread, fd);
+    if (action == SEND && thread->args[4] != 0) give_up("side-effect", "the network");
+    break;
+  case CONTROL_DEVICE: check_device_request(thread, fd); break;
+  case CONTROL_FILE: check_file_request(thread, fd); break;
+  case LOCK: check_lock(thread, fd); break;
+  case POLL: check_poll(thread); break;
+  case SELECT: check_select(thread); break;
+  case ON_PROCESS:
+    if (fd != 0 && !is_traced_thread(fd)) give_up("outside-input", "another process");
+    break;
+  case CLONE:
+  case CLONE3: check_clone(thread); break;
+  case SIGNAL:
+    if (!is_traced_thread((pid_t)thread->args[0])) give_up("side-effect", "a signal to another process");
+    break;
+  case SOCKET:
+    if (thread->args[0] != AF_UNIX) give_up("side-effect", "the network");
+    break;
+  case CONNECT: check_connect(thread); break;
+  case COUNT_CORES: note_fact("c"); break;
+  case EXECUTE: /* The thread would get the ID of its process, which the kernel tells only to a tracer that reaps its stops. */
+    if (syscall(SYS_tgkill, thread->id, thread->id, 0) < 0)
+      give_up("unobservable", "a thread that starts a program in its own process");
+    break;
+  case DEBUG: give_up("unobservable", "a debugger"); break;
+  default: break;
+  }
 }
 
 static void after_call(struct thread *thread, size_t result) {

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { AgingMap } from '../../../base/collections/aging-map.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { oncePerObject } from '../../../base/collections/memoize.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { type InputPath, pathsIn } from '../../../cache/inputs/input-paths.ts'
@@ -143,5 +143,5 @@ function allowingHardLinks(table: PathTable, input: InputPath): InputPath {
 }
 
 /** Directories of generated headers, to which a build writes all the time. Only watching them proves that they stay in place. */
-const busyDirectories = oncePerObject((_table: PathTable) => new AgingMap<string, string>(BUSY_DIRECTORIES_MAX / 2))
+const busyDirectories = oncePerObject((_table: PathTable) => lruCache<string, string>(BUSY_DIRECTORIES_MAX))
 const BUSY_DIRECTORIES_MAX = 256

@@ -24,11 +24,8 @@ function stateWith(t: TestContext, files: Readonly<Record<string, string | Uint8
 const ENCODINGS: Readonly<Record<string, (text: string) => Uint8Array>> = {
   'UTF-8': (text) => Buffer.from(text),
   'UTF-8 with a byte order mark': (text) => Buffer.from(`\ufeff${text}`),
-  'UTF-8 with the end mark of DOS': (text) => Buffer.from(`${text}\u001a`),
   'UTF-16LE': (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
   'UTF-16BE': (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
-  'UTF-16LE without a byte order mark': (text) => Buffer.from(text, 'utf16le'),
-  'UTF-16BE without a byte order mark': (text) => Buffer.from(text, 'utf16le').swap16(),
 }
 
 for (const [name, encode] of Object.entries(ENCODINGS)) {
@@ -43,7 +40,9 @@ for (const [name, encode] of Object.entries(ENCODINGS)) {
 test('an encoding that cannot be read is named; in a comment it does no harm', async (t) => {
   const read = (config: Uint8Array) => stateWith(t, { 'config.toml': config }).settings()
   const mixed = Buffer.concat([Buffer.from('slots = 3\n'), Buffer.from('port = 1\r\n', 'utf16le')])
-  await assert.rejects(read(mixed), /config\.toml is not text in UTF-8 or UTF-16/)
+  await assert.rejects(read(mixed), /config\.toml is not text in UTF-8, or in UTF-16 with a byte order mark/)
+  await assert.rejects(read(Buffer.from('slots = 3', 'utf16le')), /with a byte order mark/)
+  await assert.rejects(read(Buffer.from('slots = 3\r\n\u001a')), /config\.toml.* line 2/)
   await assert.rejects(read(Buffer.from('mesh-key = "büro.key"', 'latin1')), /line 1: mesh-key is not UTF-8/)
   assert.equal((await read(Buffer.from('# Büro\nslots = 3', 'latin1'))).slots, 3)
 })

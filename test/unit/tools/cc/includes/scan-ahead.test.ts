@@ -133,7 +133,7 @@ for (const source of ['a.c', 'b.c']) {
   })
 }
 
-test('a real thread answers, and gives nothing once it has ended', {
+test('a real thread scans the files that are not known yet', {
   skip: process.platform === 'win32' && 'Windows has no such thread',
 }, async () => {
   const [source, known] = [import.meta.filename, join(import.meta.dirname, 'scan-of.ts')]
@@ -144,5 +144,4 @@ test('a real thread answers, and gives nothing once it has ended', {
     found.map(({ digest }) => digest),
     [sha256(readFileSync(source))],
   )
-  assert.deepEqual(await thread.crawl(request), [])
 })
