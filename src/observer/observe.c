@@ -4,6 +4,7 @@
  * src/observer/observer-log.ts describes the log.
  */
 #define _GNU_SOURCE
+#include <fcntl.h>
 #include <stdlib.h>
 #include <sys/ptrace.h>
 #include <unistd.h>
@@ -24,7 +25,8 @@ static FILE *log_file;
 
 static bool attach(pid_t program) {
   if (getenv(PLUGIN_TRAPS_VARIABLE) != NULL) omit_repeated_records();
-  log_file = fopen(log_path, "wx");
+  int fd = open(log_path, O_WRONLY | O_CREAT | O_EXCL, 0600); /* Other users can list the directory. */
+  log_file = fd < 0 ? NULL : fdopen(fd, "w");
   return log_file != NULL && attach_to(program) && (is_filtered || ptrace(PTRACE_INTERRUPT, program, NULL, NULL) == 0);
 }
 

@@ -161,6 +161,7 @@ suite('a second user of a machine', { skip }, () => {
       await owner(host, 'hgbuild true; chmod -R go+rX "$HG_HOME"-compilers')
       await owner(host, 'hg node stop; chmod -R go+rwX "$HG_HOME"/*; chmod 644 "$HG_HOME"/not-ours')
       await owner(host, 'hg node start --detach; hgbuild true')
+      await nodesReady(host.home) // While it probes its compilers, these have temporary files.
       await holdFiles(host)
     }
     const host = lab.host(1)
@@ -168,6 +169,7 @@ suite('a second user of a machine', { skip }, () => {
     await eventually('the directory is closed', READY_MS, async () => {
       return (await host.run([...as(GUEST), 'test', '-x', host.home])).exitCode === 1
     })
+    await nodesReady(host.home)
   })
 
   async function holdFiles(host: Host): Promise<void> {
