@@ -5,16 +5,16 @@ import type { CommandComponents } from './components.ts'
 import { type BuildDirectories, callOfCommand, readsUnobservedOutput, sharingOf } from './destinations.ts'
 import { identifyRun, type ObservedRun } from './identify-run.ts'
 import { innerFacts } from './inner-calls.ts'
-import { type AboutCommand, BUILD_TOOL, type Outcome, type ReportedRun } from './messages.ts'
+import { lookUpCommand } from './lookup.ts'
+import { type AboutCommand, BUILD_TOOL, type CommandQuery, type Outcome, type ReportedRun } from './messages.ts'
 import { NamedVariables } from './named-variables.ts'
 import { OutputFiles } from './output-files.ts'
 import { OutputSearch } from './output-search.ts'
 import { readListRecord, type Unobserved, unobservedName, writeUnobservedRecord } from './records.ts'
 import { type Refusal, readOutputs } from './run-outputs.ts'
+import { findRefusal, shareRefusal, UNOBSERVED_MS } from './shared-refusals.ts'
 import { type IdentifiedRun, storeRun, type Verdict } from './store-run.ts'
 
-/** A command's script may change so that it can be cached after all. */
-const UNOBSERVED_MS = 7 * 24 * 3600 * 1000
 /** After these, the next run is always observed again. */
 const HARMLESS: ReadonlySet<string> = new Set(['second-run', 'failed', 'trouble', 'test-or-install', 'cache-off'])
 /** These may be due to what else was going on, or to an edit. */
@@ -30,9 +30,26 @@ export class CommandRuns {
   readonly #variables = new NamedVariables()
   /** By the command's name. */
   readonly #refusals = lruCache<string, number>(COMMANDS_MAX)
+  readonly #lookedUp = lruCache<string, true>(COMMANDS_MAX)
 
   constructor(components: CommandComponents & { readonly directories: BuildDirectories }) {
     this.#components = components
+  }
+
+  /** Writes the record that a lookup needs next. For a new command, it also follows what earlier nodes have learned. */
+  lookUp(query: CommandQuery): Promise<boolean> {
+    const { name } = query
+    return lookUpCommand(this.#components, query, async (sharing, hasList) => {
+      if (this.#lookedUp.has(name)) return
+      this.#lookedUp.set(name, true)
+      const refusal = await findRefusal(this.#components, name, sharing)
+      // With a list of inputs, it has been cacheable since.
+      if (refusal === undefined || (refusal.kind === 'unobserved' && (await hasList))) return
+      await writeUnobservedRecord(this.#components, name, {
+        ...refusal,
+        untilMs: this.#components.clock.wallTime() + PAUSE_MS,
+      })
+    })
   }
 
   /** Takes a successful run. Resolves when the build may go on: its files have been read, and have their privacy. */
@@ -118,7 +135,7 @@ export class CommandRuns {
     if (hasNewInputs) this.#waitForSameInputs(about, cpuMs)
     else if (isEarlier) records.use('records', unobservedName(about.name))
     else if (HARMLESS.has(reason)) this.observeAgain(about, call.options.recache)
-    else this.#refuse(about, run)
+    else this.#refuse(about, call, run)
   }
 
   #count({ command, cwd }: AboutCommand, call: Call, { reason, cause, cpuMs }: ReportedRun): void {
@@ -141,13 +158,16 @@ export class CommandRuns {
     this.#leaveUntouched(name, UNOBSERVED_MS, { kind: 'paused', run, observedAt: looked })
   }
 
-  #refuse({ name, lists }: AboutCommand, run: ReportedRun): void {
+  #refuse({ name, lists }: AboutCommand, call: Call, run: ReportedRun): void {
     // With a list of inputs, it has been cacheable before. A generator may just have had nothing to do.
     const mayPass = run.reason !== 'differs' && (lists.length > 0 || PASSING.has(run.reason))
     const refusals = (this.#refusals.get(name) ?? 0) + 1
     if (!mayPass) this.#leaveUntouched(name, UNOBSERVED_MS, { kind: 'unobserved', run })
     else if (refusals === REFUSALS_MAX) this.#leaveUntouched(name, PAUSE_MS, { kind: 'paused', run })
     this.#refusals.set(name, refusals % REFUSALS_MAX)
+    if (mayPass && run.reason !== 'changed') return
+    const sharing = shareRefusal(this.#components, call, name, { kind: mayPass ? 'paused' : 'unobserved', run })
+    this.#components.cache.expectStore(sharing.catch(() => undefined)) // Other nodes then find out for themselves.
   }
 
   #leaveUntouched(name: AboutCommand['name'], forMs: number, how: Omit<Unobserved, 'untilMs'>): void {

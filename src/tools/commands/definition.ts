@@ -10,7 +10,6 @@ import { CommandRuns } from './command-runs.ts'
 import type { CommandComponents } from './components.ts'
 import { BuildDirectories, callOfCommand } from './destinations.ts'
 import { InnerCompiles } from './inner-calls.ts'
-import { lookUpCommand } from './lookup.ts'
 import { isLookup, isOutcome, isReport } from './messages.ts'
 import { SlowAnswers } from './slow-answers.ts'
 import { asCommand } from './untouched-compiles.ts'
@@ -34,7 +33,7 @@ export function commandCache(given: CommandComponents): CommandCache {
   const slow = new SlowAnswers(components)
   return {
     answers: [
-      ['command-lookup', (query) => isLookup(query) && slow.answer(lookUpCommand(components, query))],
+      ['command-lookup', (query) => isLookup(query) && slow.answer(runs.lookUp(query))],
       ['command-inner-call', (question) => inner.describe(question)],
       ['command-ended', (outcome) => isOutcome(outcome) && slow.answer(runs.ended(outcome))],
       ['command-answer', (question) => slow.resume(question)],

@@ -25,7 +25,7 @@ import { INPUTS_MAX, isCommandPath, isInputList } from './inputs.ts'
 import { isEffectKind, isKey, isMode, isPrint, many } from './messages.ts'
 import type { Period } from './periods.ts'
 
-// The cache has four kinds of entries for commands. Each is stored as a result whose first output is JSON, and so is evicted,
+// The cache has five kinds of entries for commands. Each is stored as a result whose first output is JSON, and so is evicted,
 // signed and shared like any other. None is ever changed, so they may arrive in any order. They may come from another machine.
 
 const keyFor = (key: Sha256Hex, what: string) => sha256(`${key} ${what}`) as ActionKey
@@ -52,6 +52,9 @@ export const resultAt = (key: Sha256Hex, { unit, fromMs }: Period, version: numb
   keyFor(key, `result ${unit} ${fromMs} ${version}`)
 /** Each further version ignores at least one more input of the context. */
 export const RESULT_VERSIONS_MAX = 32
+
+/** That a command has been observed in vain. */
+export const refusalAt = (name: Sha256Hex, variant: string) => keyFor(name, `refusal ${variant}`)
 
 /** A piece of a large output has an entry of its own, so that no step has to hold the whole file. */
 export const pieceAt = (key: Sha256Hex, digest: Sha256Hex) => keyFor(key, `piece ${digest}`)

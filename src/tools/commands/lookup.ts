@@ -52,10 +52,11 @@ export function periodsOf(inputs: readonly string[], { utcOffset }: CommandQuery
   return inputs.includes(MAY_HOLD_DATE) ? periodsAt(nowMs, offsetsOf(inputs, utcOffset, nowMs)) : [ALWAYS]
 }
 
-/** Writes the record for the key that a lookup has reached, and returns whether there is one. */
+/** Writes the record for the key that a lookup has reached, and returns whether there is one. `alongside` runs with its first step. */
 export async function lookUpCommand(
   components: CommandComponents & { readonly directories: BuildDirectories },
   query: CommandQuery,
+  alongside: (sharing: Sharing, hasList: Promise<boolean>) => Promise<void>,
 ): Promise<boolean> {
   const { cache, clock } = components
   const { looked, lists } = query
@@ -68,6 +69,7 @@ export async function lookUpCommand(
   const states = statesOf(components, [listAt(looked)])
   const findList = () => findEntry(components, listAt(looked), isList, sharing)
   const nextList = local.length === 0 ? findList() : undefined
+  if (lists.length === 0) await alongside(sharing, Promise.resolve(nextList).then(Boolean))
   const candidates = local.length === 0 ? periods : local
   const results = await Promise.all(candidates.map((period) => findResult(components, query, period, sharing)))
   const directories = components.directories.of(query, call)

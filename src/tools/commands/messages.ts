@@ -115,14 +115,14 @@ export type Outcome = Shaped<typeof isOutcome>
 /** Such a command is not counted. The commands of the build tool that it starts are. */
 export const BUILD_TOOL = 'build-tool'
 
-const isRun = fields({
+export const isReportedRun = fields({
   reason: word(...COMMAND_REASONS, BUILD_TOOL),
   cause: text,
   cpuMs: amount,
   /** Set if this is what an earlier run has found, and the command is no longer observed. */
   isEarlier: added(flag),
 })
-export type ReportedRun = Shaped<typeof isRun>
+export type ReportedRun = Shaped<typeof isReportedRun>
 
 const isHit = fields({
   cpuMs: amount,
@@ -141,4 +141,4 @@ const isHit = fields({
 export type ReportedHit = Shaped<typeof isHit>
 
 /** A report with neither part says that the command is about to run. */
-export const isReport = both(isAboutCommand, fields({ ran: added(isRun), hit: added(isHit) }))
+export const isReport = both(isAboutCommand, fields({ ran: added(isReportedRun), hit: added(isHit) }))

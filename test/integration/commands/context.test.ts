@@ -121,3 +121,21 @@ test('the third CI job in a new container hits, with nothing but an archive', {
     if (at === 0) await waitForNextRun()
   }
 })
+
+test('a CI job does not observe a command that an earlier job could not cache', { skip }, async () => {
+  const project = new CommandProject(root, mesh, [{ name: 'parent', script: 'cat /proc/$PPID/comm' }])
+  const archive = join(root, 'archive-of-refusals')
+  for (const [at, parent] of ['run-command', 'make', 'make'].entries()) {
+    const node = await startLoopbackNode(root, `refusing-${at}`, { meshKey: '5a'.repeat(32) })
+    const hg = (...args: readonly string[]) => mustRun([join(BIN, 'hg'), 'cache', ...args, archive], { env: node.env })
+    try {
+      if (at > 0) await hg('import')
+      project.node = node
+      const { outcome, reasons } = await project.ours()
+      assert.deepEqual([outcome.stdout, reasons], [`${parent}\n`, ['outside-input']])
+      await hg('export', '--used')
+    } finally {
+      await stopLoopbackNodes([node])
+    }
+  }
+})

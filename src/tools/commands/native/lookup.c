@@ -128,6 +128,7 @@ bool look_up(void) {
   command.is_quick = unobserved.kind == RECORD_QUICK;
   if (command.is_quick) return true;
   if (unobserved.kind != RECORD_UNOBSERVED && !follow_records(may_replay)) return report_start(), false;
+  if (unobserved.kind == 0 && may_replay) unobserved = read_record(&name); /* The node may have found one in its cache. */
   if (unobserved.kind == 0 || strcmp(take_text(&unobserved.rest), command.looked.hex) == 0) return true;
   report_from_record(take_text(&unobserved.rest));
   return false;
