@@ -1,8 +1,7 @@
 // Runs scripts/build-copy.ts: bundled, or from source if the package was installed without running scripts. Node does
 // not strip types inside node_modules, hence the hook. If Node is too old, this does nothing and the commands report
 // that.
-const [major, minor] = process.versions.node.split('.').map(Number)
-if (major > 22 || (major === 22 && minor >= 15)) {
+if (Number.parseInt(process.versions.node, 10) >= 26) {
   const { existsSync, readFileSync } = await import('node:fs')
   const bundled = new URL('../dist/pieces/build-copy.js', import.meta.url)
   if (existsSync(bundled)) {

@@ -5,6 +5,8 @@ import type { BuildOptions, Plugin } from 'esbuild'
 import { writeBytecode } from '../src/cli/bytecode.ts'
 import { HEAP_FLAGS } from '../src/cli/package-folder.ts'
 
+const NODE_MAJOR_MIN = 26
+
 /** Entry points of what people and builds start. */
 const PROGRAMS = ['src/cli/hg.ts', 'src/cli/hgbuild.ts']
 /** Picks and loads a bundle of `hg` or `hgbuild`. */
@@ -69,7 +71,7 @@ async function bundle(packageFolder: string, program: string, folder: string): P
     chunkNames: 'pieces/[name]-[hash]',
     bundle: true,
     platform: 'node',
-    target: 'node22',
+    target: `node${NODE_MAJOR_MIN}`,
     sourcemap: 'linked',
     logLevel: 'warning',
     ...([...SCRIPTS, ...LATE_PACKAGES].includes(program) ? SCRIPT_OPTIONS : moduleOptions(program)),
@@ -171,16 +173,14 @@ const REQUIRE = `import { createRequire as requireFor } from 'node:module'; cons
 
 /**
  * In words that a Node of any age can read; `import()` is the newest of them (Node 10). What `hgbuild` was to run it then
- * runs without the mesh: for want of a Node no build fails. zstd came with Node 23.8, and was backported to 22.15.
+ * runs without the mesh: for want of a Node no build fails.
  */
 function gate(name: string): string {
   const load = `import('./pieces/load-program.js').then(function (loader) { return loader.loadProgram('${name}') })`
-  return `var version = process.versions.node.split('.').map(Number)
-var oldest = version[0] === 23 ? [23, 8] : [22, 15]
-if (version[0] > oldest[0] || (version[0] === oldest[0] && version[1] >= oldest[1])) {
+  return `if (parseInt(process.versions.node, 10) >= ${NODE_MAJOR_MIN}) {
   ${name === 'hg' ? RESET_HEAP_FLAGS : ''}${load}
 } else {
-  process.stderr.write('${name}: needs Node ' + oldest.join('.') + ' or newer; this is v' + process.versions.node + '. The prebuilt packages include Node: see docs/usage.md\\n')
+  process.stderr.write('${name}: needs Node ${NODE_MAJOR_MIN} or newer; this is v' + process.versions.node + '. The prebuilt packages include Node: see docs/usage.md\\n')
   process.exitCode = 1
 ${name === 'hgbuild' ? RUN_PLAINLY : ''}}
 `

@@ -28,14 +28,14 @@ jobs:
           - { name: Windows x64, runner: windows-2025 }
           - { name: Linux arm64, runner: ubuntu-24.04-arm }
           - { name: Linux x64, runner: ubuntu-24.04 }
-          - { name: Docker with default restrictions, runner: ubuntu-24.04, container: 'node:24-bookworm' }
+          - { name: Docker with default restrictions, runner: ubuntu-24.04, container: 'node:26-bookworm' }
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - name: Install as the README says
         id: install
@@ -51,7 +51,7 @@ jobs:
     runs-on: ubuntu-24.04
     # They install packages of Debian 12, and make namespaces, mounts and control groups, all as root.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --cgroupns=host
     timeout-minutes: 90
     strategy:

@@ -61,7 +61,7 @@ Version: ${version}
 Architecture: ${architecture}
 Maintainer: hybridgrid <hybridgrid@localhost>
 Installed-Size: ${kib}
-Depends: libc6 (>= 2.28), libstdc++6
+Depends: libc6 (>= 2.28), libatomic1, libstdc++6
 Recommends: gcc | clang
 Section: devel
 Priority: optional

@@ -96,8 +96,7 @@ export function isOutdated(error: unknown): boolean {
 
 /** The full sandbox, or the reason for its absence. `restrictsFiles` means that Landlock guards the host's files. */
 export type SandboxLevel =
-  | { readonly kind: 'namespaces' }
-  | { readonly kind: 'none'; readonly why: string; readonly restrictsFiles?: boolean }
+  { readonly kind: 'namespaces' } | { readonly kind: 'none'; readonly why: string; readonly restrictsFiles?: boolean }
 
 /** Whether compiles can read only the host's files that the runner `shows`. */
 export function hidesFiles(level: SandboxLevel): boolean {

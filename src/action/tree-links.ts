@@ -11,7 +11,7 @@ export function followLinks(path: string, links: ReadonlyMap<string, string>): s
   if (links.size === 0) return posix.normalize(path)
   const left = path.split('/').reverse()
   let reached = '/'
-  for (let followed = 0; left.length > 0; ) {
+  for (let followed = 0; left.length > 0;) {
     const name = left.pop() ?? ''
     const next = posix.join(reached, name)
     const target = links.get(next)

@@ -96,7 +96,7 @@ export class AgentServer {
     const frames = new LauncherFrames()
     this.#connections.set(socket, undefined)
     const rank = this.#arrivals.note()
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       try {
         for (const message of frames.push(chunk)) this.#receive(socket, rank, message)
       } catch (error) {

@@ -71,7 +71,7 @@ export class Spawners {
       children: new LauncherChildren((message) => socket.write(encodeToLauncher(message)), closing.signal),
     }
     const frames = new LauncherFrames()
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       try {
         for (const message of frames.push(chunk)) spawner.children.receive(message)
       } catch {

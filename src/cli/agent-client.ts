@@ -106,7 +106,7 @@ const NO_NODE_ERRNOS: ReadonlySet<string> = new Set(['ENOENT', 'ECONNREFUSED'])
 function exchange(socket: Socket, name: string, json: string): Promise<string> {
   const frames = new FrameSplitter()
   return new Promise((resolve, reject) => {
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       try {
         for (const frame of frames.push(chunk)) {
           const message = decodeToLauncher(frame)

@@ -14,19 +14,9 @@ const ENTRY_POINTS: ReadonlyMap<string, string> = new Map([
 /** Runs the bundle that has this process's command. scripts/bundle-programs.ts puts all bundles beside this one. */
 export async function loadProgram(program: 'hg' | 'hgbuild'): Promise<void> {
   enableCodeCache()
-  hideExperimentalWarnings()
   const name = program === 'hg' ? ENTRY_POINTS.get(process.argv.slice(2, 4).join(' ')) : program
   if (name === undefined) return import(new URL('hg.js', import.meta.url).href)
   const file = join(import.meta.dirname, `${name}.cjs`)
   const run = loadBytecode(file) ?? (() => createRequire(file)(file))
   run()
-}
-
-/** Node 22 warns that SQLite is experimental, which a user can do nothing about. */
-function hideExperimentalWarnings(): void {
-  const printers = process.listeners('warning')
-  process.removeAllListeners('warning')
-  process.on('warning', (warning) => {
-    if (warning.name !== 'ExperimentalWarning') for (const print of printers) print(warning)
-  })
 }

@@ -288,8 +288,7 @@ export interface LocalResult extends Pick<Finished, 'place' | 'exitCode' | 'unca
 
 /** Why a peer gave no result. `message` is that of our own error. */
 export type PeerFault =
-  | { readonly code: WorkerRefusal | 'timed-out' }
-  | { readonly code: 'lost'; readonly message: string }
+  { readonly code: WorkerRefusal | 'timed-out' } | { readonly code: 'lost'; readonly message: string }
 
 export type Outcome = Declined | Finished
 

@@ -1,6 +1,5 @@
 import type { Clock } from '../base/clock.ts'
 import { lruCache } from '../base/collections/lru-cache.ts'
-import { getOrInsert } from '../base/collections/memoize.ts'
 import { asBuffer } from '../base/data/bytes.ts'
 import { sha256OfFile } from '../base/data/checksums.ts'
 import { type Sha256Hex, sha256 } from '../base/data/digest.ts'
@@ -271,11 +270,11 @@ export class PathTable extends Reads {
 
   #once<T>(entry: Entry, key: object, run: () => Promise<T>): Promise<T> {
     entry.tasks ??= new Map()
-    return getOrInsert(entry.tasks, key, run) as Promise<T>
+    return entry.tasks.getOrInsertComputed(key, run) as Promise<T>
   }
 
   #valuesOf<T>(fact: Fact<T>): FactValues<T> {
-    return getOrInsert(this.#facts, fact, ({ keptMax }) =>
+    return this.#facts.getOrInsertComputed(fact, ({ keptMax }) =>
       lruCache<string, NonNullable<unknown>>(keptMax),
     ) as FactValues<T>
   }

@@ -176,7 +176,7 @@ static struct call read_arguments(char **argv) {
     if (is_build && !is_off(setting("HG_FALLBACK", argv + 1, args)))
       run_without_mesh(argv + 1, args, "Node.js cannot be started");
     fatal(EXIT_NOT_FOUND, "put `node` in PATH, and build the package with `npm run build`",
-             "needs Node 22.15 or newer and its own dist/hgbuild.js");
+             "needs Node 26 or newer and its own dist/hgbuild.js");
   }
   if (names_target(args)) exec_node(argv + 1);
   for (char **arg = argv + 1; arg < args; arg++) setenv(option_variable(*arg), option_value(*arg), 1);

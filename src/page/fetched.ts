@@ -3,9 +3,7 @@ import type { Shape } from '../base/data/shape.ts'
 import { withToken } from './token.ts'
 
 export type Fetched<T> =
-  | { readonly is: 'loading' }
-  | { readonly is: 'there'; readonly value: T }
-  | { readonly is: 'missing' }
+  { readonly is: 'loading' } | { readonly is: 'there'; readonly value: T } | { readonly is: 'missing' }
 
 /** Fetches JSON from this node, and fetches it again whenever `url` or `round` changes. */
 export function useFetched<T>(url: string, shape: Shape<T>, round = 0): Fetched<T> {

@@ -4,8 +4,7 @@ import { errnoOf, HybridgridError } from '../base/errors.ts'
 import { DECOMPRESSION_WINDOW_LOG_MAX } from '../base/limits/limits.ts'
 
 export type CompressionFailure =
-  | { readonly code: 'COMPRESSION_TOO_LARGE'; readonly maxBytes: number }
-  | { readonly code: 'COMPRESSION_MALFORMED' }
+  { readonly code: 'COMPRESSION_TOO_LARGE'; readonly maxBytes: number } | { readonly code: 'COMPRESSION_MALFORMED' }
 
 /** Received bytes are not a zstd frame of the announced size. */
 export class CompressionError extends HybridgridError<CompressionFailure> {}

@@ -123,8 +123,7 @@ export class SessionPool {
   #giveBack(protocol: string, session: MeshSession): void {
     if (this.#stopped) session.abort(stopped())
     if (session.closed.aborted) return
-    const idle = this.#idle.get(session.peer) ?? []
-    this.#idle.set(session.peer, idle)
+    const idle = this.#idle.getOrInsertComputed(session.peer, () => [])
     idle.push({ protocol, session })
     // Evict the session that has been idle longest.
     if (idle.length > SESSIONS_IDLE_MAX) idle.shift()?.session.abort(new Error('too many idle sessions'))

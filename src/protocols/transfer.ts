@@ -5,8 +5,7 @@ import { decompress } from './compression.ts'
 import type { MeshSession } from './mesh.ts'
 
 export type TransferFailure =
-  | { readonly code: 'TRANSFER_CUT_SHORT'; readonly missingBytes: number }
-  | { readonly code: 'TRANSFER_EMPTY_FRAME' }
+  { readonly code: 'TRANSFER_CUT_SHORT'; readonly missingBytes: number } | { readonly code: 'TRANSFER_EMPTY_FRAME' }
 
 /** The other side did not send the bytes it had announced. */
 export class TransferError extends HybridgridError<TransferFailure> {}
@@ -26,7 +25,7 @@ export async function receiveBytes(
 ): Promise<Uint8Array> {
   // Frames are copied at once: one that waited for the others would outlive minor garbage collections.
   let all: Uint8Array = new Uint8Array()
-  for (let offset = 0; offset < expectedBytes; ) {
+  for (let offset = 0; offset < expectedBytes;) {
     const missingBytes = expectedBytes - offset
     const frame = await session.read(Math.min(missingBytes, TRANSFER_CHUNK_BYTES), signal)
     if (frame === undefined) {

@@ -5,8 +5,7 @@ import type { TreeInput } from './compile.ts'
 import type { TreeEntry } from './tree-entries.ts'
 
 export type TreeDictionaryFailure =
-  | { readonly code: 'TREE_NUMBER_UNKNOWN'; readonly number: number }
-  | { readonly code: 'TREE_ENTRIES_TOO_MANY' }
+  { readonly code: 'TREE_NUMBER_UNKNOWN'; readonly number: number } | { readonly code: 'TREE_ENTRIES_TOO_MANY' }
 
 /** A peer referred to an undefined entry or defined too many. */
 export class TreeDictionaryError extends HybridgridError<TreeDictionaryFailure> {}

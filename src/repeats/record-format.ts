@@ -47,7 +47,7 @@ export function withVersion(versions: readonly RecordVersion[], latest: RecordVe
 export function versionsIn(name: Sha256Hex, record: Uint8Array = new Uint8Array()): readonly RecordVersion[] {
   const bytes = asBuffer(record)
   const versions: RecordVersion[] = []
-  for (let at = 0; at + HEAD_BYTES <= bytes.length && versions.length < RECORD_VERSIONS_MAX; ) {
+  for (let at = 0; at + HEAD_BYTES <= bytes.length && versions.length < RECORD_VERSIONS_MAX;) {
     const crc = bytes.readUInt32LE(at + 8)
     const bodyEnd = at + HEAD_BYTES + bytes.readUInt32LE(at)
     const end = bodyEnd + bytes.readUInt32LE(at + 4)

@@ -1,5 +1,4 @@
 import assert from 'node:assert'
-import { getOrInsert } from '../base/collections/memoize.ts'
 import { SHA256_BYTES, type Sha256Hex } from '../base/data/digest.ts'
 import { lowerHalf, upperHalf } from '../base/files/inodes.ts'
 import { isLargeSettled, isSettled } from '../base/files/settled.ts'
@@ -101,7 +100,7 @@ const newGroup = (): Group => ({ unlisted: [], known: [], others: [] })
 
 export function groupByFolder({ files, absences, folders, readsTimes }: NotedPaths): ReadonlyMap<NotedFolder, Group> {
   const byFolder = new Map<NotedFolder, Group>()
-  const groupOf = (folder: NotedFolder) => getOrInsert(byFolder, folder, newGroup)
+  const groupOf = (folder: NotedFolder) => byFolder.getOrInsertComputed(folder, newGroup)
   const outdated = absences.flatMap(({ areUnlisted, entries }) => (areUnlisted ? [] : entries))
   for (const file of outdated.length === 0 ? files : files.concat(outdated)) {
     const { folder, state } = file

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { AgentComponents } from '../agent/agent.ts'
-import { getOrInsert } from '../base/collections/memoize.ts'
 import { isSha256, type Sha256Hex } from '../base/data/digest.ts'
 import { parseJson } from '../base/data/json.ts'
 import { LAUNCHERS_MAX } from '../base/limits/limits.ts'
@@ -113,7 +112,7 @@ export class RepeatedHits {
     const { summary, facts } = hit
     const began = { now: this.readAt, wallTime: Math.floor(startUs / 1000) }
     const alike = [build, summary.hello.cwd, ...summary.destinations].join('\0')
-    const first = getOrInsert(batch.calls, alike, () => reportedCall(summary, build, began))
+    const first = batch.calls.getOrInsertComputed(alike, () => reportedCall(summary, build, began))
     const call = { ...first, hello: { ...summary.hello, fileView: '', env: first.hello.env }, began, times: {} }
     const outputs = summary.outputs.map(({ name, bytes, file, head }) => ({
       name,

@@ -115,7 +115,7 @@ export class Reports {
 
   #read(file: ReportFile): void {
     const { offset: before } = file
-    for (let chunk = this.#chunk; ; ) {
+    for (let chunk = this.#chunk; ;) {
       const length = ifThere(() => readSync(file.fd, chunk, 0, chunk.length, file.offset)) ?? 0
       const end = length === 0 ? 0 : chunk.lastIndexOf(NEWLINE, length - 1) + 1
       if (end > 0) {

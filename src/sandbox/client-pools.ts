@@ -93,7 +93,7 @@ export class ClientPools {
     const { clock } = this.#components
     const { poolIdleMs } = this.#limits
     const over = AbortSignal.any([this.#stopping, pool.closing.signal])
-    for (let leftMs = poolIdleMs; leftMs > 0; ) {
+    for (let leftMs = poolIdleMs; leftMs > 0;) {
       await pause(clock, leftMs, over)
       if (over.aborted) return
       leftMs = pool.users > 0 ? poolIdleMs : pool.leftAt + poolIdleMs - clock.now()

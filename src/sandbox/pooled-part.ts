@@ -1,7 +1,6 @@
 import { posix } from 'node:path'
 import type { RunFile, RunTree } from '../action/runner.ts'
 import { isShown, type ShownFolders } from '../action/shown-paths.ts'
-import { getOrInsert } from '../base/collections/memoize.ts'
 import { checkedSource, filesByFolder, PathChecker } from './tree-list.ts'
 
 /** The directories of a tree that a sandbox mounts read-only from its client's pool, with all that they hold. */
@@ -72,8 +71,7 @@ function topFolders(unmountable: readonly string[], shown: ShownFolders): (folde
   const isShared = (folder: string) => isShown(`${folder}/lib`, shown) || isShown(`${folder}/locale`, shown)
   const tops = new Map<string, string>([['/', '']])
   const topOf = (folder: string): string =>
-    getOrInsert(
-      tops,
+    tops.getOrInsertComputed(
       folder,
       () => topOf(posix.dirname(folder)) || (taken.has(folder) || isShared(folder) ? '' : folder),
     )

@@ -2,7 +2,6 @@ import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { isOutdated, RunnerError } from '../action/runner.ts'
 import type { Clock } from '../base/clock.ts'
-import { getOrInsert } from '../base/collections/memoize.ts'
 import { makeFolder } from '../base/files/make-folder.ts'
 import { MASKED_MAX } from '../base/limits/limits.ts'
 import type { Logger } from '../base/log.ts'
@@ -183,7 +182,7 @@ class SupervisedSandboxes implements Sandboxes {
 
   async takeWith(client: string, part: PooledPart): Promise<Sandbox | undefined> {
     const supervisor = await this.#liveSupervisor()
-    const pools = getOrInsert(this.#pools, supervisor, () => {
+    const pools = this.#pools.getOrInsertComputed(supervisor, () => {
       const prepare = async (view: ViewCommand) => this.#sandbox(supervisor, await this.#make(supervisor, view), false)
       return new ClientPools({ ...this.#components, supervisor, prepare }, this.#init.limits, this.#stopping.signal)
     })

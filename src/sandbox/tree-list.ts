@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import type { RunFile, RunTree } from '../action/runner.ts'
 import { isGuarded, isShown, type ShownFolders } from '../action/shown-paths.ts'
 import { sharedPath } from '../action/tree-files.ts'
-import { getOrInsert, oncePerObject } from '../base/collections/memoize.ts'
+import { oncePerObject } from '../base/collections/memoize.ts'
 import { ifThere } from '../base/files/if-there.ts'
 import { PATH_MAX_BYTES } from '../base/limits/limits.ts'
 import { pathRefused } from './job-paths.ts'
@@ -40,7 +40,7 @@ export function treeList(tree: RunTree, folders: readonly string[], shown: Shown
 /** Groups files by their directories, which remain to be checked. Throws for an invalid name or mtime. */
 export function filesByFolder(files: readonly RunFile[]): ReadonlyMap<string, readonly RunFile[]> {
   const byFolder = new Map<string, RunFile[]>()
-  for (const file of files) getOrInsert(byFolder, folderOf(file), () => []).push(file)
+  for (const file of files) byFolder.getOrInsertComputed(folderOf(file), () => []).push(file)
   return byFolder
 }
 

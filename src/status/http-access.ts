@@ -36,8 +36,7 @@ export function audienceCheck({ token, isOwnConnection }: AccessComponents) {
     const { socket } = caller
     if (audience === 'any' || (audience === 'loopback' && isLoopback(socket.remoteAddress))) return true
     if (token !== undefined && isSame(tokenOf(caller), token)) return true
-    const isOwn = known.get(socket) ?? isOwnConnection(socket)
-    known.set(socket, isOwn)
+    const isOwn = known.getOrInsertComputed(socket, () => isOwnConnection(socket))
     return isOwn
   }
 }

@@ -1,5 +1,4 @@
 import { dirname, resolve } from 'node:path'
-import { getOrInsert } from '../base/collections/memoize.ts'
 import { parseSubject } from '../base/programs/tool-names.ts'
 import type { RunningJob } from '../execution/calls/job-log.ts'
 import { foldersIn } from '../execution/calls/named-paths.ts'
@@ -32,7 +31,8 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
   const unmarkedAmong = (lists: Iterable<readonly string[]>): ((folders: readonly string[]) => boolean) => {
     if (!privacy.marksFolders([...new Set([...lists].flat())])) return () => true
     const marked = new Map<string, boolean>()
-    return (folders) => !folders.some((folder) => getOrInsert(marked, folder, () => privacy.marksFolders([folder])))
+    return (folders) =>
+      !folders.some((folder) => marked.getOrInsertComputed(folder, () => privacy.marksFolders([folder])))
   }
 
   const sharedJobs = (jobs: readonly JobStatus[]): readonly JobStatus[] => {

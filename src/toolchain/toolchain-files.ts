@@ -1,7 +1,6 @@
 import type { BigIntStats } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { getOrInsert } from '../base/collections/memoize.ts'
 import type { Sha256Hex } from '../base/data/digest.ts'
 import { type FileStat, isSameStat } from '../base/files/sync-files.ts'
 import { TOOLCHAIN_HASH_ATTEMPTS } from '../base/limits/limits.ts'
@@ -88,7 +87,7 @@ export class AsyncStatCache {
   }
 
   #at(path: string): Promise<BigIntStats | undefined> {
-    return getOrInsert(this.#seen, path, () => stat(path, { bigint: true }).catch(() => undefined))
+    return this.#seen.getOrInsertComputed(path, () => stat(path, { bigint: true }).catch(() => undefined))
   }
 }
 

@@ -219,7 +219,7 @@ interface Admitted extends Omit<Admission, 'acquire'> {
 
 /** Reads what a refused client sends anyway, to reach its next request. */
 async function skipBytes(session: MeshSession, bytes: number, signal: AbortSignal): Promise<void> {
-  for (let left = bytes; left > 0; ) {
+  for (let left = bytes; left > 0;) {
     const frame = await session.read(Math.min(left, TRANSFER_CHUNK_BYTES), signal)
     if (frame === undefined || frame.length === 0) throw refused('malformed')
     left -= frame.length

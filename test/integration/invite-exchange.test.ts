@@ -138,7 +138,7 @@ test('neither the code nor the key crosses the network in the clear', async (t) 
   const relay = createServer((joiner) => {
     const upstream = connect(address)
     for (const socket of [joiner, upstream]) {
-      socket.on('data', (bytes) => seen.push(bytes)).on('error', () => socket.destroy())
+      socket.on('data', (bytes: Buffer) => seen.push(bytes)).on('error', () => socket.destroy())
       socket.on('close', () => (socket === joiner ? upstream : joiner).end())
     }
     joiner.pipe(upstream).pipe(joiner)

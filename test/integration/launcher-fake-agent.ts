@@ -60,7 +60,7 @@ function agentSide(socket: Socket): AgentSide {
   const inbox: ReceivedFromLauncher[] = []
   let wake = () => {}
   let isClosed = false
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     inbox.push(...frames.push(chunk))
     wake()
   })

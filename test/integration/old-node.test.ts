@@ -17,9 +17,9 @@ function under(version: string, program: string, ...words: readonly string[]) {
 }
 
 const line = (program: string, version: string) =>
-  `${program}: needs Node 22.15 or newer; this is v${version}. The prebuilt packages include Node: see docs/usage.md\n`
+  `${program}: needs Node 26 or newer; this is v${version}. The prebuilt packages include Node: see docs/usage.md\n`
 
-for (const version of ['18.20.4', '22.14.0']) {
+for (const version of ['18.20.4', '24.21.0', '25.9.0']) {
   test(`hg under Node ${version} says so in one line and ends with 1`, () => {
     assert.deepEqual(under(version, 'hg', 'peers'), { status: 1, stdout: '', stderr: line('hg', version) })
   })
@@ -36,28 +36,9 @@ test('hgbuild under an old Node fails where it must not run without the mesh', (
   assert.deepEqual(told, { status: 1, stdout: '', stderr: line('hgbuild', '18.20.4') })
 })
 
-test('a Node 23 without zstd is refused', () => {
-  const { status, stderr } = under('23.7.0', 'hg', 'peers')
-  assert.deepEqual([status, stderr], [1, line('hg', '23.7.0').replace('22.15', '23.8')])
-})
-
-test('the oldest Node of each series that is new enough is let in', () => {
-  for (const version of ['22.15.0', '23.8.0', '24.0.0']) {
+test('Node 26 and later versions are accepted', () => {
+  for (const version of ['26.0.0', '27.0.0']) {
     const { status, stderr } = under(version, 'hg', '--version')
     assert.deepEqual([status, stderr], [0, ''], version)
   }
-})
-
-test('Node’s warnings are printed, except those about experimental features', () => {
-  const warnOnOutput = `process.stdout.write = (_text, done) => {
-    for (const name of ['ExperimentalWarning', 'OtherWarning']) process.emit('warning', Object.assign(new Error(), { name }))
-    done?.()
-  }`
-  const preload = `data:text/javascript,${encodeURIComponent(warnOnOutput)}`
-  const { stderr } = spawnSync(process.execPath, ['--import', preload, join(DIST, 'hg.js'), '--version'], {
-    encoding: 'utf8',
-    env: { HOME: '/nonexistent' },
-  })
-  assert.match(stderr, /OtherWarning/)
-  assert.doesNotMatch(stderr, /ExperimentalWarning/)
 })

@@ -13,7 +13,7 @@ export function descendants(): readonly Descendant[] {
   const all = readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? (processOf(Number(name)) ?? []) : []))
   const found: Descendant[] = []
   const reached = new Set([process.pid])
-  for (let before = -1; before !== found.length; ) {
+  for (let before = -1; before !== found.length;) {
     before = found.length
     for (const { pid, parent, command } of all) {
       if (reached.has(pid) || !reached.has(parent)) continue

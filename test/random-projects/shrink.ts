@@ -59,7 +59,7 @@ export async function fewest(
 ): Promise<readonly string[]> {
   let left = parts
   for (let size = Math.ceil(parts.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let at = 0; at < left.length && !isOver(); ) {
+    for (let at = 0; at < left.length && !isOver();) {
       const without = left.toSpliced(at, size)
       if (await fail(without)) left = without
       else at += size

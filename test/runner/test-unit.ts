@@ -23,9 +23,6 @@ const files = globSync(
 )
   .map((file) => file.replaceAll('\\', '/'))
   .filter((file) => !excluded.has(file))
-const skips = exclusions
-  .flatMap(({ tests = [] }) => tests)
-  .map((name) => `--test-skip-pattern=^${name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}`)
-// Node 22 knows the option by this name only.
-const args = ['--test', '--experimental-test-isolation=none', ...skips, ...options, ...files.sort()]
+const skips = exclusions.flatMap(({ tests = [] }) => tests).map((name) => `--test-skip-pattern=^${RegExp.escape(name)}`)
+const args = ['--test', '--test-isolation=none', ...skips, ...options, ...files.sort()]
 process.exitCode = spawnSync(process.execPath, args, { cwd: ROOT, stdio: 'inherit' }).status ?? 1

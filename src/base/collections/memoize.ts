@@ -1,7 +1,7 @@
 import type { Clock } from '../clock.ts'
 import { lruCache } from './lru-cache.ts'
 
-/** The value of `key` in a map of any kind. A missing value is made and stored. */
+/** `Map.getOrInsertComputed` for an LRU cache: a missing value is made and stored. */
 export function getOrInsert<K, V>(
   map: { get(key: K): V | undefined; set(key: K, value: NoInfer<V>): unknown },
   key: K,
@@ -44,5 +44,5 @@ export function lazy<T>(make: () => T): () => T {
 /** Memoizes a function of an immutable object for as long as that object lives. */
 export function oncePerObject<K extends WeakKey, V extends NonNullable<unknown>>(derive: (key: K) => V): (key: K) => V {
   const known = new WeakMap<K, V>()
-  return (key) => getOrInsert(known, key, derive)
+  return (key) => known.getOrInsertComputed(key, derive)
 }

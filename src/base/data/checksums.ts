@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises'
 import { crc32 } from 'node:zlib'
 import { moduleBeside, ThreadPool } from '../async/thread-pool.ts'
-import { getOrInsert, lazy } from '../collections/memoize.ts'
+import { lazy } from '../collections/memoize.ts'
 import { type Sha256Hex, sha256 } from './digest.ts'
 import type * as tasks from './hash-tasks.ts'
 import { type Checksums, hashFile } from './hash-tasks.ts'
@@ -28,7 +28,7 @@ let last: Promise<unknown> = Promise.resolve()
 /** Computes both checksums. Large data is hashed in another thread, and only once, so `bytes` must never change again. */
 export async function checksums(bytes: Uint8Array): Promise<Checksums> {
   if (bytes.length <= HASH_NOW_MAX_BYTES) return checksumsNow(bytes)
-  return getOrInsert(known, bytes, () => {
+  return known.getOrInsertComputed(bytes, () => {
     const hashed = last.then(() => checksumsOfLarge(bytes))
     last = hashed.catch(() => undefined) // Its callers get the error.
     return hashed

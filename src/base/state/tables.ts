@@ -1,5 +1,4 @@
 import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite'
-import { getOrInsert } from '../collections/memoize.ts'
 
 export type Row = Readonly<Record<string, SQLOutputValue>>
 
@@ -38,7 +37,7 @@ export class Tables {
 
   /** A prepared statement, for use inside `read` or `together`. */
   get(text: string): StatementSync {
-    return getOrInsert(this.#prepared, text, () => this.#database.prepare(text))
+    return this.#prepared.getOrInsertComputed(text, () => this.#database.prepare(text))
   }
 
   /**
@@ -129,7 +128,7 @@ function resultCode(error: unknown): number | undefined {
   return error instanceof Error && 'errcode' in error ? Number(error.errcode) : undefined
 }
 
-/** Splits a NUL-separated column. Select it with `CAST(… AS BLOB)`, because Node 22 truncates text at the first NUL. */
+/** Splits a NUL-separated column. */
 export function nulSeparated(value: SQLOutputValue | undefined): string[] {
-  return value instanceof Uint8Array ? Buffer.from(value).toString().split('\0') : []
+  return typeof value === 'string' ? value.split('\0') : []
 }

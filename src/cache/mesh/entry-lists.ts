@@ -21,7 +21,7 @@ export function listOf(entries: readonly Uint8Array[]): Buffer {
 /** At most `countMax` entries, and none after an incomplete one. */
 export function entriesIn(list: Uint8Array, countMax: number): readonly Uint8Array[] {
   const entries: Uint8Array[] = []
-  for (let rest = asBuffer(list); rest.length >= 4 && entries.length < countMax; ) {
+  for (let rest = asBuffer(list); rest.length >= 4 && entries.length < countMax;) {
     const end = 4 + rest.readUInt32BE()
     if (end > rest.length) break
     entries.push(rest.subarray(4, end))

@@ -224,8 +224,7 @@ class StoreQuota {
   /** Charges `bytes` to a peer. Returns false if that would exceed its quota. */
   take(peer: PeerId, bytes: number): boolean {
     const now = this.#clock.now()
-    const account = this.#accounts.get(peer) ?? { takenBytes: 0, since: now }
-    this.#accounts.set(peer, account)
+    const account = this.#accounts.getOrInsertComputed(peer, () => ({ takenBytes: 0, since: now }))
     if (now - account.since >= CACHE_STORES_WINDOW_MS) Object.assign(account, { takenBytes: 0, since: now })
     if (account.takenBytes + bytes > CACHE_STORES_PER_PEER_BYTES) return false
     account.takenBytes += bytes

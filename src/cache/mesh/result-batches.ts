@@ -1,6 +1,5 @@
 import { withDeadline } from '../../base/async/deadline.ts'
 import type { Clock } from '../../base/clock.ts'
-import { getOrInsert } from '../../base/collections/memoize.ts'
 import { SHA256_BYTES } from '../../base/data/digest.ts'
 import { messageOf } from '../../base/errors.ts'
 import { CACHE_REPLICAS } from '../../base/limits/cache-limits.ts'
@@ -50,7 +49,7 @@ export class ResultBatches {
     for (const key of keys) {
       const others = replicas(key, all, CACHE_REPLICAS).filter((peer) => peer !== mesh.self)
       const peer = others.find((each) => byPeer.has(each)) ?? others[0]
-      if (peer !== undefined) getOrInsert(byPeer, peer, () => []).push(key)
+      if (peer !== undefined) byPeer.getOrInsertComputed(peer, () => []).push(key)
     }
     const fetching = Array.from(byPeer, async ([peer, own]) => {
       const stored = await this.#store(await this.#request(peer, own, signal))

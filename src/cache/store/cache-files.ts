@@ -1,5 +1,4 @@
 import type { Clock } from '../../base/clock.ts'
-import { getOrInsert } from '../../base/collections/memoize.ts'
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
@@ -149,7 +148,7 @@ export class CacheFiles {
       this.use(existing)
       return Promise.resolve(true)
     }
-    return getOrInsert(this.#writes, name, () =>
+    return this.#writes.getOrInsertComputed(name, () =>
       this.#write(area, name, bytes).finally(() => this.#writes.delete(name)),
     )
   }

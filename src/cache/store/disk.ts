@@ -10,8 +10,7 @@ export interface DiskStat {
 }
 
 export type DiskFailure =
-  | { readonly code: 'DISK_FULL'; readonly errno: string }
-  | { readonly code: 'DISK_FAILED'; readonly errno: string }
+  { readonly code: 'DISK_FULL'; readonly errno: string } | { readonly code: 'DISK_FAILED'; readonly errno: string }
 
 /** Something could not be written, renamed or removed. */
 export class DiskError extends HybridgridError<DiskFailure> {}

@@ -130,7 +130,7 @@ function writeNewNow(path: string, bytes: Uint8Array): void {
   const file = openSync(path, NEW_FILE, FILE_MODE)
   try {
     fchmodSync(file, FILE_MODE)
-    for (let length = 0; length < bytes.length; ) length += writeSync(file, bytes, length, bytes.length - length)
+    for (let length = 0; length < bytes.length;) length += writeSync(file, bytes, length, bytes.length - length)
   } catch (error) {
     ifThere(() => closeSync(file)) // The original error is the one to report.
     throw error

@@ -1,5 +1,4 @@
 import { type Clock, nextTurn } from '../../base/clock.ts'
-import { getOrInsert } from '../../base/collections/memoize.ts'
 import { allowsRemote, isOff, unclearRemote } from '../../base/data/switches.ts'
 import { messageOf } from '../../base/errors.ts'
 import {
@@ -209,7 +208,7 @@ function routing({ clock, random, compilers }: HgbuildComponents, init: HgbuildI
   const native = process.platform !== 'win32'
   const known = new Map<HgbuildInit['env'], RoutedBuild & { readonly build: string; readonly routedAt: number }>()
   return (env: HgbuildInit['env']) =>
-    getOrInsert(known, env, () => {
+    known.getOrInsertComputed(env, () => {
       const build = env.HG_BUILD ?? random.hex(BUILD_ID_BYTES)
       const routed = routedBuild(compilers, { words, env }, { stateDirectory, build, cwd, native })
       return { ...routed, build, routedAt: clock.wallTime() }

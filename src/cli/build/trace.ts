@@ -34,8 +34,7 @@ export function chromeTrace(jobs: readonly JobStatus[]): {
     .toSorted((a, b) => a.startedAt - b.startedAt)
     .flatMap((job): readonly TraceEvent[] => {
       const place = placeOf(job)
-      const rows = rowsByPlace.get(place) ?? []
-      rowsByPlace.set(place, rows)
+      const rows = rowsByPlace.getOrInsertComputed(place, () => [])
       const pid = numberOf(place)
       const ms = job.phases['totalMs'] ?? 0
       const free = rows.findIndex((busyUntil) => busyUntil <= job.startedAt)

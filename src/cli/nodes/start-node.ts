@@ -119,7 +119,7 @@ export async function runNode(
     })
   }
   const ended = new AbortController()
-  for (let renewsIdentity = true; ; ) {
+  for (let renewsIdentity = true; ;) {
     const isFirst = node === undefined
     const work = async (): Promise<RunningNode> => {
       await node?.stop() // Under the lock, so that a build waits for this node instead of starting another.

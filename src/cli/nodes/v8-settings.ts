@@ -2,8 +2,8 @@ import { setFlagsFromString } from 'node:v8'
 import { LARGE_MEMORY_MIN_BYTES } from '../../base/limits/limits.ts'
 import { memoryBytes } from '../../node/machine/machine-memory.ts'
 
-/** The V8 of Node 24. Other versions warn about unknown flags on stderr or, like Node 22, ignore them. */
-const SUPPORTED_V8 = /^13\./
+/** The V8 of Node 26. A later version may lack a flag, and would then warn on stderr. */
+const SUPPORTED_V8 = /^14\./
 
 /**
  * Tunes V8 in the node's process to use less memory and CPU. Other settings save nothing per compile: inlining,

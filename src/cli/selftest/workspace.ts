@@ -124,7 +124,7 @@ export class Workspace {
     let summary = await node.summary(build)
     // A busy node logs a compile some time after its launcher has exited.
     const expected = peer === undefined ? 0 : results.filter(({ exitCode }) => exitCode === 0).length
-    for (const until = clock.now() + LOGGED_MAX_MS; summary.compiles < expected && clock.now() < until; ) {
+    for (const until = clock.now() + LOGGED_MAX_MS; summary.compiles < expected && clock.now() < until;) {
       await clock.sleep(POLL_MS, signal)
       summary = await node.summary(build)
     }

@@ -26,7 +26,7 @@ export function linkSurroundings({ top, mirror, real }: Mirror): void {
   linkInto(mirror, real, process.platform === 'win32' ? foldersIn(real) : siblingsIn(real))
   // `/bin/..` is `/usr` to the system, and `/` to a program that normalizes paths.
   for (const start of new Set([ifThere(() => realpathSync(real)) ?? real, real])) {
-    for (let [ours, theirs] = [mirror, start]; ours.length > top.length; ) {
+    for (let [ours, theirs] = [mirror, start]; ours.length > top.length;) {
       ;[ours, theirs] = [dirname(ours), dirname(theirs)]
       const names = namesIn(theirs)
       // The top is in PATH, and Windows lets users link only directories.

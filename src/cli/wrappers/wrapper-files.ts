@@ -74,8 +74,7 @@ export class WrapperFiles {
   /** Installs the wrapper at `file` unless it is up to date. False if the file system does not allow execution. */
   place(file: string, wrappedCompiler: WrappedCompiler): boolean {
     const key = JSON.stringify(wrappedCompiler)
-    const program = this.#files.get(key) ?? this.#find(wrappedCompiler)
-    this.#files.set(key, program)
+    const program = this.#files.getOrInsertComputed(key, () => this.#find(wrappedCompiler))
     if (!isProgram(program)) return false
     if (isSame(program, file)) return true
     const temporary = join(dirname(file), `.${this.#random.hex(6)}`)

@@ -148,7 +148,7 @@ export class BuildFileSearch {
   /** The names that a path with wildcards matches, by directory. */
   #matches(pattern: string): readonly Match[] {
     if (!pattern.includes('*')) return [[dirname(pattern), [basename(pattern)]]]
-    return getOrInsert(this.#matched, pattern, () => {
+    return this.#matched.getOrInsertComputed(pattern, () => {
       const wanted = basename(pattern)
       return this.#directoriesMatching(dirname(pattern)).flatMap((parent): Match[] => {
         const listing = this.#list(parent)
@@ -163,7 +163,7 @@ export class BuildFileSearch {
   /** The root is left out, because a wildcard there stands for an unknown variable. */
   #directoriesMatching(pattern: string): readonly string[] {
     if (!pattern.includes('*')) return dirname(pattern) === pattern ? [] : [pattern]
-    return getOrInsert(this.#matchedDirectories, pattern, () =>
+    return this.#matchedDirectories.getOrInsertComputed(pattern, () =>
       this.#matches(pattern).flatMap(([parent, names]) =>
         names.flatMap((name) => (this.#list(parent).get(name)?.isFile() ? [] : join(parent, name))),
       ),
@@ -189,7 +189,7 @@ export class BuildFileSearch {
 
   /** The listings show which names are links, which saves most system calls. */
   #realPath(path: string): string {
-    return getOrInsert(this.#realPaths, path, () => {
+    return this.#realPaths.getOrInsertComputed(path, () => {
       if (dirname(path) === path) return path
       const [parent, name] = [this.#realPath(dirname(path)), basename(path)]
       const entry = this.#list(parent).get(name)
@@ -199,7 +199,7 @@ export class BuildFileSearch {
   }
 
   #list(directory: string): ReadonlyMap<string, Dirent> {
-    return getOrInsert(this.#listings, directory, () => {
+    return this.#listings.getOrInsertComputed(directory, () => {
       const entries = this.#exists(directory) ? ifThere(() => readdirSync(directory, { withFileTypes: true })) : []
       return new Map(entries?.map((entry) => [entry.name, entry]))
     })
@@ -208,7 +208,7 @@ export class BuildFileSearch {
   /** Most words of a build file name nothing. */
   #exists(path: string): boolean {
     const parent = dirname(path)
-    return getOrInsert(this.#existing, path, () => (parent === path || this.#exists(parent)) && existsSync(path))
+    return this.#existing.getOrInsertComputed(path, () => (parent === path || this.#exists(parent)) && existsSync(path))
   }
 
   #isNew(id: string): boolean {

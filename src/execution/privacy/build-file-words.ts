@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util'
-import { getOrInsert } from '../../base/collections/memoize.ts'
 
 /** The words of a build file, a script or a command that may be paths. Too many are better than too few. */
 export interface BuildFileWords {
@@ -36,14 +35,14 @@ export function buildFileWords(text: string): BuildFileWords {
     const [, files, file] = INCLUSION.exec(line) ?? []
     for (const word of wordsOf(files ?? file ?? '')) included.add(word)
     const [, name, value = ''] = ASSIGNMENT.exec(line) ?? []
-    if (name !== undefined) getOrInsert(variables, name, () => []).push(...wordsOf(value).slice(0, VALUES_MAX))
+    if (name !== undefined) variables.getOrInsertComputed(name, () => []).push(...wordsOf(value).slice(0, VALUES_MAX))
   }
   const names = new Map<string, string[]>()
   const patterns: string[] = []
   for (const word of all) {
     const cut = word.lastIndexOf('/') + 1
     if (/[$*]/.test(word)) patterns.push(word)
-    else getOrInsert(names, word.slice(0, cut), () => []).push(word.slice(cut))
+    else names.getOrInsertComputed(word.slice(0, cut), () => []).push(word.slice(cut))
   }
   return structuredClone({ names, patterns, included: [...included], variables }) // A substring would keep the whole text in memory.
 }
@@ -81,7 +80,7 @@ export function allExpansions(words: readonly string[], valuesOf: ValuesOf): rea
   if (last && [...last.used].every(([name, values]) => isDeepStrictEqual(values, valuesOf(name) ?? []))) return last.all
   const used = new Map<string, readonly string[]>()
   const found = new Set(
-    words.flatMap((word) => expansions(word, (name) => getOrInsert(used, name, () => valuesOf(name) ?? []))),
+    words.flatMap((word) => expansions(word, (name) => used.getOrInsertComputed(name, () => valuesOf(name) ?? []))),
   )
   const all = [...new Set(Array.from(found, (word) => word.replace(/(?:(?:^|(?<=\/))\*+\/*)+$/, '')))]
   expanded.set(words, { used, all })

@@ -1,7 +1,6 @@
 import { dirname } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { lruCache } from '../../base/collections/lru-cache.ts'
-import { getOrInsert } from '../../base/collections/memoize.ts'
 import { DESTINATION_VARIABLES, RESTORED_VARIABLE } from '../../base/launcher/build-variables.ts'
 import { chooseStorage, type OwnersStorage } from '../../cache/remote/storage-choice.ts'
 import { readStorageFiles } from '../../cache/remote/storage-files.ts'
@@ -82,7 +81,7 @@ export class BuildDestinations {
 
   /** `other-mesh` if the call is meant for another mesh than the node's. */
   ofCall(call: Call): Destinations | 'other-mesh' {
-    return getOrInsert(this.#ofCalls, call.env, () => this.#decide(call))
+    return this.#ofCalls.getOrInsertComputed(call.env, () => this.#decide(call))
   }
 
   /** Whether the node runs with the key that is named, or else with the owner's. */

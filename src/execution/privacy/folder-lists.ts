@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../base/collections/memoize.ts'
 import { nulSeparated, type Row, type Tables } from '../../base/state/tables.ts'
 import { type MarkerFiles, withAncestors } from './marker.ts'
 import { MarkerSearch } from './marker-search.ts'
@@ -6,7 +5,7 @@ import { MarkerSearch } from './marker-search.ts'
 /** The directories that rows refer to in their column `folders`. Many rows share one list. */
 export function foldersOf(tables: Tables, rows: readonly Row[]): readonly string[] {
   return [...new Set(rows.map((row) => Number(row['folders'])))]
-    .flatMap((id) => tables.all('SELECT CAST(paths AS BLOB) AS paths FROM folders WHERE id = ?', id))
+    .flatMap((id) => tables.all('SELECT paths FROM folders WHERE id = ?', id))
     .flatMap((row) => nulSeparated(row['paths']))
 }
 
@@ -47,7 +46,7 @@ export class RepeatedRows {
 
   /** The id of a list of directories, which is added if it is new. The outputs of one call share their list. */
   listId(folders: readonly string[]): number {
-    return getOrInsert(this.#ids, folders, () => folderListId(this.#tables, folders))
+    return this.#ids.getOrInsertComputed(folders, () => folderListId(this.#tables, folders))
   }
 
   /** `placesOf` gives the directories without which a row is obsolete. One that a marker covers never is. */
@@ -67,11 +66,11 @@ export class RepeatedRows {
     if (count <= REPEATS_KEPT || count % REPEATS_KEPT !== 0) return
     const older = `SELECT * FROM ${table} WHERE ${condition} ORDER BY id DESC LIMIT -1 OFFSET ${REPEATS_KEPT}`
     for (const row of tables.all(older, ...values)) {
-      const { isMarked, folders } = getOrInsert(this.#lists, Number(row['folders']), () => {
+      const { isMarked, folders } = this.#lists.getOrInsertComputed(Number(row['folders']), () => {
         const folders = foldersOf(tables, [row])
         return { folders, isMarked: this.#markers.findsIn(withAncestors(folders)) }
       })
-      const exists = (folder: string) => getOrInsert(this.#exists, folder, () => this.#files.mayExist(folder))
+      const exists = (folder: string) => this.#exists.getOrInsertComputed(folder, () => this.#files.mayExist(folder))
       if (!isMarked && !placesOf(row, folders).every(exists))
         tables.get(`DELETE FROM ${table} WHERE id = ?`).run(Number(row['id']))
     }

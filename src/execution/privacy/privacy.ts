@@ -24,12 +24,7 @@ import type { UnobservedSteps } from './unobserved-steps.ts'
 
 /** Why nothing about a call may leave this machine: `--no-remote`, a marker, an input, the node's key, state or disk. */
 export type PrivateReason =
-  | 'remote-off'
-  | 'local-only'
-  | 'private-input'
-  | 'other-mesh'
-  | 'node-unsafe'
-  | 'records-unavailable'
+  'remote-off' | 'local-only' | 'private-input' | 'other-mesh' | 'node-unsafe' | 'records-unavailable'
 
 export interface PrivacyComponents {
   readonly files: MarkerFiles
@@ -222,7 +217,7 @@ export class Privacy {
 
   #outputPath({ hello }: Call, name: string, realFolders = new Map<string, string>()): string {
     const path = inFolder(hello.cwd, name)
-    return join(getOrInsert(realFolders, dirname(path), this.#components.files.realPath), basename(path))
+    return join(realFolders.getOrInsertComputed(dirname(path), this.#components.files.realPath), basename(path))
   }
 
   /** Where a job may go, or why it is private. Inputs that an earlier question about its call has named still count. */

@@ -115,7 +115,7 @@ function rowsOf(tables: Tables, key: string) {
 
 /** The ids of the lists that have a marked directory. */
 function markedLists(tables: Tables, files: MarkerFiles): readonly number[] {
-  const rows = tables.all('SELECT id, CAST(paths AS BLOB) AS paths FROM folders')
+  const rows = tables.all('SELECT id, paths FROM folders')
   const lists = rows.map(({ id, paths }) => ({ id: Number(id), folders: nulSeparated(paths) }))
   const all = new Set(lists.flatMap(({ folders }) => folders))
   const search = new MarkerSearch(files)

@@ -20,8 +20,7 @@ export function fileFinder(
   const absolute = resolverIn(cwd)
   const realFolders = new Map<string, string>()
   const inRealFolder = (path: string) => {
-    const folder = realFolders.get(dirname(path)) ?? realPath(dirname(path))
-    realFolders.set(dirname(path), folder)
+    const folder = realFolders.getOrInsertComputed(dirname(path), () => realPath(dirname(path)))
     return join(folder, basename(path))
   }
   return (name) => {

@@ -44,7 +44,7 @@ export async function raceOverdue<T>(
   const watching = (async () => {
     const patientMs = await substituted(clock, race, init)
     await clock.sleep(patienceMs - patientMs, race.over)
-    for (let hedges = 0; hedges < OVERDUE_HEDGES_MAX; ) {
+    for (let hedges = 0; hedges < OVERDUE_HEDGES_MAX;) {
       const next = hedge()
       if (next !== undefined) {
         race.start((own, win) => next(own, win).catch(() => undefined)) // A failed hedge is no error.

@@ -74,7 +74,7 @@ export class Sampler {
     const { clock, quiet } = this.#components
     const { signal: stopping } = this.#stopping
     let wasQuiet = false
-    for (let restMs = REST_MS; !stopping.aborted; ) {
+    for (let restMs = REST_MS; !stopping.aborted;) {
       if (restMs > 0) await pause(clock, restMs, stopping)
       const isIdle = wasQuiet && quiet.isQuiet && !stopping.aborted
       wasQuiet = quiet.isQuiet

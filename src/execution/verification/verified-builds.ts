@@ -1,4 +1,5 @@
 import { lruCache } from '../../base/collections/lru-cache.ts'
+import { getOrInsert } from '../../base/collections/memoize.ts'
 
 /** A result that two equal local compiles contradict. */
 export interface Difference {
@@ -32,8 +33,12 @@ export class VerifiedBuilds {
   }
 
   add(build: string, verdict: 'same' | 'incomparable' | Difference): void {
-    const verified = this.#builds.get(build) ?? { same: 0, incomparable: 0, different: 0, differences: [] }
-    this.#builds.set(build, verified)
+    const verified = getOrInsert(this.#builds, build, () => ({
+      same: 0,
+      incomparable: 0,
+      different: 0,
+      differences: [],
+    }))
     verified[typeof verdict === 'string' ? verdict : 'different'] += 1
     if (typeof verdict !== 'string' && verified.differences.length < DIFFERENCES_LISTED_MAX)
       verified.differences.push(verdict)

@@ -38,8 +38,7 @@ static bool is_called(const char *name) {
 
 void exec_script(const char *script, const wchar_t *rest) {
   /* The heap flags are for a long-running node, as in bin/hg. */
-  static const char HEAP[] =
-      "--disable-warning=ExperimentalWarning --initial-old-space-size=96 --min-semi-space-size=8 --max-semi-space-size=8";
+  static const char HEAP[] = "--initial-old-space-size=96 --min-semi-space-size=8 --max-semi-space-size=8";
   char *package = package_folder();
   if (package == NULL) return;
   char *file = text("%s\\dist\\%s", package, script);
@@ -59,7 +58,7 @@ void exec_script(const char *script, const wchar_t *rest) {
 static _Noreturn void exec_hgbuild(void) {
   exec_script("hgbuild.js", line.starts[1]);
   fatal(EXIT_NOT_FOUND, "put `node` in PATH, and build the package with `npm run build`",
-           "needs Node 22.15 or newer and its own dist/hgbuild.js");
+           "needs Node 26 or newer and its own dist/hgbuild.js");
 }
 
 struct call read_windows_call(void) {

@@ -151,7 +151,7 @@ export class BuildMemory {
   pastCompile(id: number): PastCompile | undefined {
     if (!this.#finishForgetting()) return undefined
     const [row] = this.#statements.all(
-      'SELECT place, source, toolchain, cwd, CAST(words AS BLOB) AS words, reads, facts FROM recipes JOIN callers ON caller = callers.id WHERE recipes.id = ?',
+      'SELECT place, source, toolchain, cwd, words, reads, facts FROM recipes JOIN callers ON caller = callers.id WHERE recipes.id = ?',
       id,
     )
     if (row === undefined) return undefined
@@ -181,7 +181,7 @@ export class BuildMemory {
   }
 
   #earlier(condition: string, value: string): readonly EarlierCompile[] {
-    const columns = "cwd, source, CAST(words AS BLOB) AS words, facts ->> 'tool' AS tool"
+    const columns = "cwd, source, words, facts ->> 'tool' AS tool"
     const query = `SELECT ${columns} FROM recipes JOIN callers ON caller = callers.id WHERE json_valid(facts) AND ${condition}`
     return this.#statements.all(query, value).map(({ cwd, source, tool, words }) => ({
       cwd: String(cwd),

@@ -151,8 +151,9 @@ export function doubtsAbout(
     const index = find(name) ?? -1
     const file = tree.files[index]
     if (file === undefined || isSystem) return file !== undefined
-    const tests = testsForHeaders.get(file) ?? Buffer.from(contents(index) ?? HAS_INCLUDE).includes(HAS_INCLUDE)
-    testsForHeaders.set(file, tests)
+    const tests = testsForHeaders.getOrInsertComputed(file, () =>
+      Buffer.from(contents(index) ?? HAS_INCLUDE).includes(HAS_INCLUDE),
+    )
     return !tests
   }
   if ([...markedFiles(text)].every(isCertain)) return undefined

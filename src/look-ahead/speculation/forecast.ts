@@ -74,8 +74,7 @@ export class Forecast<Call extends SeenCall> {
 
   /** One name for a file, however the directory is spelled. */
   pathOf(cwd: string, name: string): string {
-    const real = this.#realFolders.get(cwd) ?? this.#components.buildFiles.realPath(cwd)
-    this.#realFolders.set(cwd, real)
+    const real = this.#realFolders.getOrInsertComputed(cwd, () => this.#components.buildFiles.realPath(cwd))
     return resolve(real, name)
   }
 
@@ -172,12 +171,11 @@ export class Forecast<Call extends SeenCall> {
     const key = `${listed.cwd}\0${listed.output}`
     if (this.#entries.length >= LISTED_COMPILES_MAX || this.#bySource.get(source)?.has(key)) return
     entry.order = this.#entries.push(entry) - 1
-    getOrInsert(this.#bySource, source, () => new Map()).set(key, entry)
+    this.#bySource.getOrInsertComputed(source, () => new Map()).set(key, entry)
   }
 
   #predict(entry: Entry): readonly Prediction<Call>[] {
-    const predictions = this.#predicted.get(entry) ?? this.#derive(entry)
-    this.#predicted.set(entry, predictions)
+    const predictions = getOrInsert(this.#predicted, entry, () => this.#derive(entry))
     return predictions.map((prediction) => ({ ...prediction, order: entry.order }))
   }
 

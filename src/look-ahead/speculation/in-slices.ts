@@ -5,7 +5,7 @@ const SLICE_MS = 4
 
 /** Runs long work, such as reading build files, with pauses in which launchers are served. */
 export async function inSlices<T>(clock: Clock, steps: Steps<T>, signal: AbortSignal): Promise<T> {
-  for (let since = clock.now(); ; ) {
+  for (let since = clock.now(); ;) {
     const step = steps.next()
     if (step.done) return step.value
     if (clock.now() - since < SLICE_MS) continue

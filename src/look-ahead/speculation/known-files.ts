@@ -1,6 +1,6 @@
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import type { TreeFile } from '../../action/input-tree.ts'
-import { getOrInsert, memoize } from '../../base/collections/memoize.ts'
+import { memoize } from '../../base/collections/memoize.ts'
 import type { FileStat } from '../../base/files/sync-files.ts'
 import { BUILD_FILE_BYTES_MAX, PREDICTIONS_MAX } from '../../base/limits/speculation-limits.ts'
 import { resolvedPath } from '../../execution/privacy/call-inputs.ts'
@@ -55,7 +55,7 @@ export class KnownFiles {
   #isTracked(path: string, around: readonly string[]): boolean {
     const root = around.find((directory) => this.#exists(join(directory, '.git')))
     if (root === undefined) return false
-    const tracked = getOrInsert(this.#tracked, root, () => {
+    const tracked = this.#tracked.getOrInsertComputed(root, () => {
       // In a submodule or a further work tree, `.git` is a file that names the real directory.
       const [, directory = '.git'] = /^gitdir: (.*)/.exec(this.#bytes(join(root, '.git')).toString()) ?? []
       return trackedPaths(this.#bytes(resolve(root, directory, 'index')))

@@ -173,8 +173,7 @@ export class Listings {
     const id = JSON.stringify([cwd, words])
     // It has already changed to the directory of its `-C`.
     const init = { run: { ...run, cwd }, env: new Map([['MAKELEVEL', '0'], ...env]), targets: 'goals' } as const
-    const make = this.#makes.get(id) ?? this.#make(seenEnv, init)
-    this.#makes.set(id, make)
+    const make = this.#makes.getOrInsertComputed(id, () => this.#make(seenEnv, init))
     yield* make.follow(sought)
     return make.compiles
   }
@@ -193,8 +192,7 @@ export class Listings {
 
   *#allOfMake({ cwd, env }: SeenCall, sought: SoughtCall): Steps<readonly ListedCompile[]> {
     const run = { cwd: resolve(cwd), files: [], goals: [], overrides: overridesIn(env), flags: [] }
-    const make = this.#makes.get(cwd) ?? this.#make(env, { run, env, targets: 'all' })
-    this.#makes.set(cwd, make)
+    const make = this.#makes.getOrInsertComputed(cwd, () => this.#make(env, { run, env, targets: 'all' }))
     yield* make.follow(sought)
     return make.compiles
   }

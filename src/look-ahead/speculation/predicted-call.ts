@@ -144,7 +144,7 @@ function alignment(a: readonly string[], b: readonly string[]): ReadonlyMap<numb
         : Math.max(length(row + 1, column), length(row, column + 1))
     }
   }
-  for (let [row, column] = [0, 0]; row < rows && column < columns; ) {
+  for (let [row, column] = [0, 0]; row < rows && column < columns;) {
     if (isSame(row, column)) pairs.set(start + row++, start + column++)
     else if (length(row + 1, column) >= length(row, column + 1)) row += 1
     else column += 1

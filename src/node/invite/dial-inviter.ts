@@ -13,9 +13,7 @@ export function inviteProtocol(version: string): string {
 
 /** `absent` means that something listens at the address, but no node of this version. */
 export type JoinAttempt =
-  | Redemption
-  | { readonly outcome: 'absent' }
-  | { readonly outcome: 'failed'; readonly why: string }
+  Redemption | { readonly outcome: 'absent' } | { readonly outcome: 'failed'; readonly why: string }
 
 /** Asks for the key of the node at this address. Rejects only if `interrupted` is aborted. */
 export async function dialInviter(

@@ -16,12 +16,7 @@ export type DiscoveryState =
   | { readonly kind: 'silent'; readonly why: DiscoveryFault }
 
 export type DiscoveryFault =
-  | 'no-network'
-  | 'no-multicast'
-  | 'port-refused'
-  | 'send-refused'
-  | 'local-network-denied'
-  | 'wsl-nat'
+  'no-network' | 'no-multicast' | 'port-refused' | 'send-refused' | 'local-network-denied' | 'wsl-nat'
 
 /** The message and hint for each discovery fault. */
 export const DISCOVERY_FAULTS: Readonly<Record<DiscoveryFault, { readonly problem: string; readonly hint: string }>> = {

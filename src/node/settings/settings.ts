@@ -105,7 +105,7 @@ function readTable({ path, text }: { readonly path: string; readonly text: strin
     if (typeof value === 'string' && value.includes('\ufffd')) {
       throw new SettingsError({ code: 'SETTINGS_FILE_BAD', source }, `${source} is not UTF-8`, ENCODING_HINT)
     }
-    if (new RegExp(`^\\s*\\[+\\s*${quoted(key)}\\s*[.\\]]`, 'm').test(text)) {
+    if (new RegExp(`^\\s*\\[+\\s*${RegExp.escape(key)}\\s*[.\\]]`, 'm').test(text)) {
       const hint = 'this file has no sections: remove that line, and keep the settings below it'
       throw new SettingsError({ code: 'SETTING_UNKNOWN', source }, `${source} is not a setting`, hint)
     }
@@ -133,12 +133,8 @@ function refuseMistypedVariables(env: SettingsSources['env']): void {
 function lineOf(text: string, key: string): string {
   const line = text
     .split('\n')
-    .findIndex((each) => new RegExp(`^\\s*\\[*["']?${quoted(key)}["']?\\s*[=.\\]]`).test(each))
+    .findIndex((each) => new RegExp(`^\\s*\\[*["']?${RegExp.escape(key)}["']?\\s*[=.\\]]`).test(each))
   return line < 0 ? '' : ` line ${line + 1}`
-}
-
-function quoted(text: string): string {
-  return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')
 }
 
 function nonEmpty(value: unknown): unknown {

@@ -1,5 +1,5 @@
 import type { TreeFile } from '../../action/input-tree.ts'
-import { getOrInsert, memoize } from '../../base/collections/memoize.ts'
+import { memoize } from '../../base/collections/memoize.ts'
 import { SHA256_BYTES, type Sha256Hex } from '../../base/data/digest.ts'
 import type { FileStat } from '../../base/files/sync-files.ts'
 import { PATH_CHECKS, PATH_TYPES } from '../../base/launcher/record-constants.ts'
@@ -147,8 +147,8 @@ export function withoutStamps(table: CheckTable): (positions: Uint16Array) => re
     return Array.from(positions, (position) => {
       const check = table.checkAt(position)
       if (check === undefined || check.kind === 'lookup') return table.bytesAt(position)
-      const seen = check.kind === 'file' ? getOrInsert(times, check.digest, () => new Map()) : undefined
-      const time = check.kind === 'file' && seen ? getOrInsert(seen, check.seconds, () => seen.size) : 0
+      const seen = check.kind === 'file' ? times.getOrInsertComputed(check.digest, () => new Map()) : undefined
+      const time = check.kind === 'file' && seen ? seen.getOrInsertComputed(check.seconds, () => seen.size) : 0
       const inode = inodes.get(check.inode) ?? 0
       if (inode !== 0 || time !== 0) return portableCheck(check, inode, time)
       ofUnique[position] ??= portableCheck(check, 0, 0)

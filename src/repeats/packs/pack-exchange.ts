@@ -1,7 +1,6 @@
 import { pause } from '../../base/async/repeat.ts'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
-import { getOrInsert } from '../../base/collections/memoize.ts'
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import type { CallRecords } from '../../cache/call-records.ts'
 import type { ActionKey } from '../../cache/digest.ts'
@@ -75,9 +74,9 @@ export class PackExchange {
     const { clock } = this.#components
     const destinations = [
       ...(replicas ? [this.#forReplicas] : []),
-      ...(storage?.isWritable ? [getOrInsert(this.#forStorages, storage, (): Unsent => new Map())] : []),
+      ...(storage?.isWritable ? [this.#forStorages.getOrInsertComputed(storage, (): Unsent => new Map())] : []),
     ]
-    for (const unsent of destinations) getOrInsert(unsent, name, () => new Set()).add(key)
+    for (const unsent of destinations) unsent.getOrInsertComputed(name, () => new Set()).add(key)
     if (destinations.length === 0) return
     if (this.#changedAt === undefined) this.#tasks.track(this.#sendLater())
     this.#changedAt = clock.now()

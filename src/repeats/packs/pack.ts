@@ -316,7 +316,7 @@ export class Pack {
     ]
     const next = head.block().toString('hex', 0, NEXT_PACKS_MAX * SHA256_BYTES)
     for (const name of next.match(/.{64}/g) ?? []) this.addNext(name as Sha256Hex)
-    for (let start = offsets.u32(); !offsets.isAtEnd; ) {
+    for (let start = offsets.u32(); !offsets.isAtEnd;) {
       const end = offsets.u32()
       if (end <= start || end > table.length || this.#append(table.slice(start, end)) >= CHECKS_MAX) throw malformed()
       start = end

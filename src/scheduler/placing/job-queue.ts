@@ -16,8 +16,7 @@ export class JobQueue<Job extends Queued> {
   totalMs = 0
 
   add(job: Job): void {
-    const group = this.#groups.get(job.group) ?? { jobs: [], totalMs: 0 }
-    this.#groups.set(job.group, group)
+    const group = this.#groups.getOrInsertComputed(job.group, () => ({ jobs: [], totalMs: 0 }))
     group.jobs.splice(positionAfter(group.jobs, job.rank), 0, job)
     this.#count(group, job, 1)
   }

@@ -53,9 +53,7 @@ export interface PlacementLocal {
 
 /** For `wait`, `peer` is where the job will probably go. */
 export type Placement =
-  | { readonly to: 'peer'; readonly peer: PeerId }
-  | { readonly to: 'wait'; readonly peer?: PeerId }
-  | LocalPlacement
+  { readonly to: 'peer'; readonly peer: PeerId } | { readonly to: 'wait'; readonly peer?: PeerId } | LocalPlacement
 
 export interface LocalPlacement {
   readonly to: 'local'

@@ -194,8 +194,7 @@ async function collectExactly(chunks: Chunks, length: number): Promise<Buffer | 
 
 /** What a gateway URL refers to. WebDAV clients create folders, which are accepted but not stored. */
 type EntryPath =
-  | { readonly kind: 'entry'; readonly name: EntryName }
-  | { readonly kind: 'folder'; readonly path: string }
+  { readonly kind: 'entry'; readonly name: EntryName } | { readonly kind: 'folder'; readonly path: string }
 
 /** Parses a request target; undefined if it is not a valid gateway path. */
 export function entryPath(target: string): EntryPath | undefined {

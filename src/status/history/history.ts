@@ -255,7 +255,7 @@ export class History {
   job(id: number): (CalledCommand & { readonly job: JobStatus }) | undefined {
     this.write()
     const [row] = this.#tables.all(
-      'SELECT jobs.*, cwd, CAST(words AS BLOB) AS words FROM jobs LEFT JOIN commands ON job = id WHERE id = ?',
+      'SELECT jobs.*, cwd, words FROM jobs LEFT JOIN commands ON job = id WHERE id = ?',
       id,
     )
     const job = row && this.#jobs([row])[0]
@@ -283,7 +283,7 @@ export class History {
   commandsOf(build: string): readonly CalledCommand[] {
     this.write()
     const rows = this.#tables.all(
-      'SELECT cwd, CAST(words AS BLOB) AS words, subject FROM jobs JOIN commands ON job = id WHERE build = ? AND compile ORDER BY id',
+      'SELECT cwd, words, subject FROM jobs JOIN commands ON job = id WHERE build = ? AND compile ORDER BY id',
       build,
     )
     const compiles = rows.filter(({ subject }) => parseSubject(String(subject)).tool === DEFAULT_TOOL)

@@ -1,5 +1,6 @@
 import { dirname, resolve } from 'node:path'
 import { lruCache } from '../../base/collections/lru-cache.ts'
+import { getOrInsert } from '../../base/collections/memoize.ts'
 import type { Row, Tables } from '../../base/state/tables.ts'
 
 const SELECT = `SELECT jobs.id, source, output, commands.cwd, builds.cwd AS build_cwd
@@ -26,8 +27,7 @@ export class JobFolders {
 
   /** Undefined if they cannot be read. */
   ofBuild(build: string): ReadonlySet<string> | undefined {
-    const known = this.#ofBuilds.get(build) ?? { lastJob: 0, folders: new Set<string>() }
-    this.#ofBuilds.set(build, known)
+    const known = getOrInsert(this.#ofBuilds, build, () => ({ lastJob: 0, folders: new Set<string>() }))
     const query = `${SELECT} AND build = ? AND jobs.id > ?`
     const rows = this.#tables.read(() => this.#tables.all(query, build, known.lastJob))
     for (const row of rows ?? []) {

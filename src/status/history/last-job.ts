@@ -35,7 +35,7 @@ function candidates(tables: Tables, fileName: string): readonly Candidate[] {
     fileName,
   )
   const commands = tables.all(
-    `SELECT id, cwd, CAST(words AS BLOB) AS words FROM commands JOIN jobs ON job = id
+    `SELECT id, cwd, words FROM commands JOIN jobs ON job = id
     WHERE substr(source, -length(?1)) != ?1 AND instr(CAST(words AS BLOB), CAST(?1 AS BLOB))`,
     fileName,
   )

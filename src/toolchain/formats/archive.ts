@@ -53,7 +53,7 @@ export function listArchive(read: ReadRange, totalBytes: number): ArchiveListing
   const members: ArchiveListing['members'][number][] = []
   const paths: string[] = []
   let longNames = magic.subarray(0, 0)
-  for (let at = MAGIC_BYTES; at < totalBytes; ) {
+  for (let at = MAGIC_BYTES; at < totalBytes;) {
     const header = read(at, at + HEADER_BYTES)
     const [, name = '', date, digits] = /^(.{16})(.{12}).{20}(\d+) *`\n$/s.exec(header.toString('latin1')) ?? []
     const isTable = /^\/(?:\/|SYM64\/)? *$/.test(name)

@@ -15,7 +15,7 @@ export class BitReader {
   fixed(width: number): number {
     if (this.position + width > this.#bytes.length * 8) throw new RangeError('the bitstream ends early')
     let value = 0
-    for (let done = 0; done < width; ) {
+    for (let done = 0; done < width;) {
       const shift = this.position & 7
       const bits = Math.min(8 - shift, width - done)
       value |= (((this.#bytes[this.position >>> 3] ?? 0) >> shift) & ((1 << bits) - 1)) << done
@@ -57,7 +57,7 @@ export class BitWriter {
   #position = 0
 
   fixed(value: number, width: number): void {
-    for (let done = 0; done < width; ) {
+    for (let done = 0; done < width;) {
       const [at, shift] = [this.#position >>> 3, this.#position & 7]
       const bits = Math.min(8 - shift, width - done)
       this.#bytes[at] = (this.#bytes[at] ?? 0) | (((value >>> done) & ((1 << bits) - 1)) << shift)
@@ -110,7 +110,7 @@ export function enterBlock(reader: BitReader): Block {
 export function topLevelBlocks(bytes: Uint8Array): readonly Block[] {
   const reader = new BitReader(bytes)
   const blocks: Block[] = []
-  for (reader.position = 32; reader.position !== bytes.length * 8; ) {
+  for (reader.position = 32; reader.position !== bytes.length * 8;) {
     if (reader.fixed(2) !== ENTER_BLOCK) throw new RangeError('a record outside any block')
     const block = enterBlock(reader)
     blocks.push(block)

@@ -83,7 +83,7 @@ export class ElfReader {
 
   sections(): readonly SectionHeader[] {
     const headers: SectionHeader[] = []
-    for (const count = this.sectionCount(); headers.length < count; ) headers.push(this.section(headers.length))
+    for (const count = this.sectionCount(); headers.length < count;) headers.push(this.section(headers.length))
     return headers
   }
 

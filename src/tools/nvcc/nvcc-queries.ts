@@ -1,4 +1,3 @@
-import { getOrInsert } from '../../base/collections/memoize.ts'
 import { asBuffer } from '../../base/data/bytes.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
@@ -39,7 +38,7 @@ export class NvccQueries {
     noting()?.addObstacle('the GPUs may change')
     const query = findDeviceQuery(call.hello.compiler, driver)
     if (query === undefined || call.launcher?.isRecording) return undefined
-    const answer = await getOrInsert(this.#deviceAnswers, call.hello, () => this.#devicesOfCall(call, query))
+    const answer = await this.#deviceAnswers.getOrInsertComputed(call.hello, () => this.#devicesOfCall(call, query))
     return answer === undefined ? undefined : { query, answer }
   }
 

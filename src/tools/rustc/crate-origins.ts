@@ -1,5 +1,4 @@
 import { dirname } from 'node:path'
-import { getOrInsert } from '../../base/collections/memoize.ts'
 import type { FileStat } from '../../base/files/sync-files.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import type { Call } from '../../execution/calls/call.ts'
@@ -30,5 +29,7 @@ function oneSourcePerFolder(table: PathTable, cwd: string, depFile: string): rea
   const info = depInfoAt(table, depFile)
   const { stat } = table.entry(depFile)
   if (info === undefined || stat === undefined) return []
-  return getOrInsert(chosen, stat, () => [...new Map(info.sources.map((path) => [foldersOf(path), path])).values()])
+  return chosen.getOrInsertComputed(stat, () => [
+    ...new Map(info.sources.map((path) => [foldersOf(path), path])).values(),
+  ])
 }

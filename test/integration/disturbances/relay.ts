@@ -46,7 +46,7 @@ export async function startRelay({ folder, stateDirectory, call, onStep }: Relay
           await onStep({ ...step, type: message.name })
         if (unsent.length > 0) forward()
       }
-      from.on('data', (chunk) => {
+      from.on('data', (chunk: Buffer) => {
         for (const frame of splitter.push(chunk)) queue = queue.then(() => relay(frame))
       })
       from.on('end', () => void queue.then(() => to.end()))

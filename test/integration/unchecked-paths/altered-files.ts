@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { getOrInsert } from '../../../src/base/collections/memoize.ts'
 import type { Entry } from './change.ts'
 
 /** As a program it prints something, and most other readers complain of it. */
@@ -25,7 +24,7 @@ export function inventedFile(path: string): Entry {
 
 /** A file that works like `path` but leaves a mark in the result. A broken one would be easier to notice. */
 export function alteredTwin(path: string): Entry {
-  return getOrInsert(twins, path, () => {
+  return twins.getOrInsertComputed(path, () => {
     const bytes = TEXTS.some(([pattern]) => pattern.test(path)) ? undefined : alter(path, readFileSync(path))
     return bytes === undefined ? inventedFile(path) : { kind: 'file', bytes }
   })

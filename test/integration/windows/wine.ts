@@ -98,6 +98,7 @@ export class WindowsMachine {
     const target = PACKAGE_TARGETS['win-x64']
     if (program !== undefined) symlinkSync(program, join(folder, 'p'))
     else if (target !== undefined) await fillPackage(SOURCE, join(folder, 'p'), target)
+    avoidPlaceholders(join(folder, 'p/node_modules/node/bin/node.exe'))
     const machine = new WindowsMachine(host, folder)
     // Debian's server otherwise shuts down after every command, and the next command would start while it does.
     for (const argv of [
@@ -179,6 +180,18 @@ export class WindowsMachine {
     const script = `exec "$1" cmd /d /c "X: & cd \\\\work & $2" </dev/null >"$3" 2>>"$4"`
     return ['sh', '-c', `: >"$4"; ${script}`, 'sh', WINE, line]
   }
+}
+
+/**
+ * V8 reserves memory with placeholders if it finds the functions for them. Wine 8 exports those, but refuses placeholders, so
+ * Node would abort at once. With one of their names misspelled, V8 reserves memory as it does on older versions of Windows.
+ */
+function avoidPlaceholders(node: string): void {
+  const program = readFileSync(node)
+  const position = program.indexOf('UnmapViewOfFile2\0')
+  assert.ok(position >= 0, `${node} no longer looks for UnmapViewOfFile2`)
+  program.write('_', position)
+  writeFileSync(node, program)
 }
 
 function homeOf(node: string): Variables {

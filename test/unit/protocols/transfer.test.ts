@@ -33,7 +33,7 @@ test('contents are sent in frames of the agreed size, and empty contents in none
   const { toA, toB } = sessionPair(A, B)
   const sent = sendBytes(toB, Buffer.alloc(2 * TRANSFER_CHUNK_BYTES + 5)).then(() => toB.close())
   const sizes: number[] = []
-  for (let frame = await toA.read(TRANSFER_CHUNK_BYTES); frame !== undefined; ) {
+  for (let frame = await toA.read(TRANSFER_CHUNK_BYTES); frame !== undefined;) {
     sizes.push(frame.length)
     frame = await toA.read(TRANSFER_CHUNK_BYTES)
   }

@@ -202,8 +202,7 @@ export class MakeListing {
     if (!(yield* makefile.read())) return undefined
     this.#read.add(id)
     this.#missing = [...this.#missing, ...makefile.missing].slice(0, MISSING_MAX)
-    const origin = this.#origins.get(source) ?? {}
-    this.#origins.set(source, origin)
+    const origin = this.#origins.getOrInsertComputed(source, () => ({}))
     const make = new MakeCompiles(reader, { makefile, run, origin })
     yield* make.addGoals()
     if (targets === 'all') yield* make.addOthers()

@@ -64,7 +64,7 @@ const NAME_WORK = 200
 /** Goes back only to the latest `*`, so that no pattern takes exponential time. */
 export function matchesGlob(pattern: string, name: string): boolean {
   let [at, star, resume] = [0, -1, 0]
-  for (let index = 0; index < name.length; ) {
+  for (let index = 0; index < name.length;) {
     if (pattern[at] === '*') [star, resume, at] = [at, index, at + 1]
     else if (pattern[at] === '?' || pattern[at] === name[index]) [at, index] = [at + 1, index + 1]
     else if (star < 0) return false

@@ -1,5 +1,3 @@
-import { getOrInsert } from '../../../base/collections/memoize.ts'
-
 /** make's patterns by their text before the `%`. A large makefile has one pattern for each of its directories. */
 export class PatternIndex {
   readonly #byPrefix = new Map<string, { readonly pattern: string; readonly order: number }[]>()
@@ -14,7 +12,7 @@ export class PatternIndex {
   add(pattern: string): void {
     const prefix = pattern.slice(0, pattern.indexOf('%'))
     this.#prefixLengths.add(prefix.length)
-    getOrInsert(this.#byPrefix, prefix, () => []).push({ pattern, order: this.#count++ })
+    this.#byPrefix.getOrInsertComputed(prefix, () => []).push({ pattern, order: this.#count++ })
   }
 
   /** The patterns that begin like `word` and leave it a stem, in the order in which they were added. */

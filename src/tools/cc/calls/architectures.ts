@@ -76,7 +76,7 @@ function optionsAndInputs(
   args: readonly string[],
 ): readonly (readonly string[])[] {
   const groups: (readonly string[])[] = []
-  for (let at = 0; at < args.length; ) {
+  for (let at = 0; at < args.length;) {
     const takesOption = FOR_ONE_ARCHITECTURE.test(args[at] ?? '')
     const count = takesOption ? 2 : (matchOption(FAMILIES[family].driver.options, args, at)?.argCount ?? 1)
     groups.push(args.slice(at, at + count))

@@ -26,7 +26,7 @@ export function parseCommandLine(
   const plainOptions = plainOptionsOf(table)
   let optionsEnd = args.indexOf('--')
   if (optionsEnd < 0) optionsEnd = args.length
-  for (let at = 0; at < args.length; ) {
+  for (let at = 0; at < args.length;) {
     const arg = args[at] ?? ''
     const plain = at < optionsEnd ? plainOptions.get(arg) : undefined
     if (plain !== undefined) {

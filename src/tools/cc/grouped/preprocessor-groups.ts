@@ -88,7 +88,7 @@ export class PreprocessorGroups {
     try {
       const [first, second] = waiting()
       const known = first && second && (await this.#commandOf(first, ended.signal))
-      for (let failures = 0; known?.command && failures < 2 && waiting().length > 1; ) {
+      for (let failures = 0; known?.command && failures < 2 && waiting().length > 1;) {
         const slot = await this.#components.lightSlots.acquire(ended.signal)
         const served = await this.#run(known, known.command, waiting(), ended.signal).finally(slot.release)
         if (served < 2) failures += 1

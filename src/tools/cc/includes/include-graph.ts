@@ -325,8 +325,7 @@ export class IncludeGraph {
   }
 
   #name(name: string): RelativeName {
-    const known = this.#names.get(name) ?? { name, mark: -1 }
-    this.#names.set(name, known)
+    const known = this.#names.getOrInsertComputed(name, () => ({ name, mark: -1 }))
     return known
   }
 

@@ -174,7 +174,7 @@ class OptionReader {
   /** Reads arguments that bypass the driver, and so cannot make it select other directories. */
   readForwarded(args: readonly string[]): void {
     const { length } = this.targetArgs
-    for (let at = 0; at < args.length; ) at += this.readOne(args, at)
+    for (let at = 0; at < args.length;) at += this.readOne(args, at)
     this.targetArgs.length = length
   }
 

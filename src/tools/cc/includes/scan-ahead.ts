@@ -95,7 +95,7 @@ export class ScanAhead {
   }
 
   async #untilIdle(): Promise<void> {
-    for (let ended = -1; ended < this.#requests.begun; ) {
+    for (let ended = -1; ended < this.#requests.begun;) {
       ended = this.#requests.ended
       await this.#components.clock.sleep(BURST_MS, this.#stopping.signal)
     }

@@ -1,6 +1,5 @@
 export type ScriptInput =
-  | { readonly kind: 'file'; readonly path: string }
-  | { readonly kind: 'library'; readonly name: string }
+  { readonly kind: 'file'; readonly path: string } | { readonly kind: 'library'; readonly name: string }
 
 /** Size limit for linker scripts. Those that replace a library have a few hundred bytes. */
 export const LINKER_SCRIPT_MAX_BYTES = 64 * 1024
@@ -16,7 +15,7 @@ export function readLinkerScript(bytes: Uint8Array): readonly ScriptInput[] | un
     .replace(/\/\*[\s\S]*?\*\//g, ' ')
   const tokens = text.match(/[(),;]|[^\s(),;]+/g) ?? []
   const inputs: ScriptInput[] = []
-  for (let at = 0; at < tokens.length; ) {
+  for (let at = 0; at < tokens.length;) {
     const command = tokens[at] ?? ''
     const end = closing(tokens, at + 1)
     if (end === undefined) return undefined

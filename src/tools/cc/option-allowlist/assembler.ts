@@ -49,7 +49,7 @@ export function writesListing(args: readonly string[]): boolean {
 
 /** Why the arguments of one `-Wa,ARG,ARG` force a local compile; undefined if they are distributable. */
 export function assemblerObjection(args: readonly string[]): LocalReason | undefined {
-  for (let at = 0; at < args.length; ) {
+  for (let at = 0; at < args.length;) {
     if (!args[at]?.startsWith('-')) return 'extra-input' // An extra source, or an `@file`.
     const match = matchOption(ASSEMBLER_OPTIONS, args, at)
     if (match === undefined || 'role' in match.meaning) return 'unknown-option'

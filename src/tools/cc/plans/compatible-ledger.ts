@@ -1,5 +1,6 @@
 import type { Clock } from '../../../base/clock.ts'
 import { lruCache } from '../../../base/collections/lru-cache.ts'
+import { getOrInsert } from '../../../base/collections/memoize.ts'
 
 const ENTRIES_MAX = 256
 /** The decay of the moving average per compile. */
@@ -59,8 +60,7 @@ export class CompatibleLedger {
   slackMs(build: string | undefined): number {
     if (build === undefined) return SLACK.ms
     const now = this.#clock.now()
-    const start = this.#buildStarts.get(build) ?? now
-    this.#buildStarts.set(build, start)
+    const start = getOrInsert(this.#buildStarts, build, () => now)
     return SLACK.ms + SLACK.share * (now - start)
   }
 }

@@ -69,7 +69,7 @@ const OF_GCC = /[\\/]gcc(?:-cross)?(?:[\\/][^\\/]+){2}[\\/]include[\\/][^\\/]+$/
 
 /** The file that a part of preprocessed text came from. */
 export function fileAt(text: string, at: number): string {
-  for (let end = at; end > 0; ) {
+  for (let end = at; end > 0;) {
     const start = text.lastIndexOf('\n#', end - 1) + 1
     const line = text.slice(start, text.indexOf('\n', start))
     const [name] = MARKER.test(line) ? preprocessedFiles(Buffer.from(line, 'latin1')) : []

@@ -56,7 +56,7 @@ function isSuspect(text: string, { name, last, body, where }: Guard, { tabWidth,
   const indent = indentAt(name.at)
   const mayBeEmpty = () => where === 'directive' || macros.mayBeginWith(body.text, ';')
   let [openLoops, hasEnded] = [0, false]
-  for (let token = body; token.text !== '' && token.text !== '}' && token.text !== ')'; ) {
+  for (let token = body; token.text !== '' && token.text !== '}' && token.text !== ')';) {
     if (token.text === 'do') openLoops += 1
     const { end, mayEnd, next } = skipped(text, token, where, macros)
     token = next

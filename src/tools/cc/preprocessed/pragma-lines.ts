@@ -5,7 +5,7 @@ import { asBuffer } from '../../../base/data/bytes.ts'
 export const pragmaLines = oncePerObject((output: Uint8Array): readonly string[] => {
   const text = asBuffer(output)
   const lines: string[] = []
-  for (let at = text.indexOf('pragma'); at >= 0; ) {
+  for (let at = text.indexOf('pragma'); at >= 0;) {
     const end = text.indexOf('\n', at)
     const line = text.toString('latin1', at, end < 0 ? text.length : end)
     for (const { index } of line.matchAll(/pragma/g)) lines.push(line.slice(index))

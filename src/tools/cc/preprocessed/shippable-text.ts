@@ -14,8 +14,7 @@ import { lineStart, type Region, regionsOf } from './source-layout.ts'
 
 /** Preprocessed source that is ready to send, or the reason to compile locally. */
 export type ShippableText =
-  | { readonly kind: 'text'; readonly bytes: Uint8Array }
-  | { readonly kind: 'local'; readonly reason: LocalReason }
+  { readonly kind: 'text'; readonly bytes: Uint8Array } | { readonly kind: 'local'; readonly reason: LocalReason }
 
 /** The compiler and the files that preprocessed source came from. */
 export interface TextOrigin {

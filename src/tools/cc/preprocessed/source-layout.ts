@@ -32,7 +32,7 @@ function lexemeAfter(text: string, previous: Token): Token {
 export function closerOf(text: string, open: Token, where: 'code' | 'directive'): Token {
   const closing = open.text === '(' ? ')' : '}'
   let token = open
-  for (let depth = 1; depth > 0 && token.text !== ''; ) {
+  for (let depth = 1; depth > 0 && token.text !== '';) {
     token = tokenAfter(text, token, where)
     depth += Number(token.text === open.text) - Number(token.text === closing)
   }

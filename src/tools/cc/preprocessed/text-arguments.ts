@@ -78,7 +78,7 @@ export function checkRemoteArguments(
   let inputPath: string | undefined
   let output: string | undefined
   let stops = 0
-  for (let at = 0; at < args.length; ) {
+  for (let at = 0; at < args.length;) {
     const arg = args[at] ?? ''
     if (arg.includes('\0')) return refused(arg)
     if (!arg.startsWith('-')) {

@@ -33,7 +33,7 @@ export function dryRunArgs(family: CompilerFamily, args: readonly string[], lang
  */
 export function decidingOptions(family: CompilerFamily, args: readonly string[]): readonly (readonly string[])[] {
   const options: (readonly string[])[] = []
-  for (let at = 0; at < args.length && args[at] !== '--'; ) {
+  for (let at = 0; at < args.length && args[at] !== '--';) {
     const match = matchOption(FAMILIES[family].driver.options, args, at)
     const option = args.slice(at, at + (match?.argCount ?? 1))
     if (isDeciding(option.join(' '), match)) options.push(option)

@@ -176,7 +176,7 @@ function observe(seen: Observations, variables: readonly Variable[], effect: Eff
   if (effect !== undefined) seen.suspects = Object.keys(effect.variables)
   if (seen.harmless.size > OBSERVED_VARIABLES_MAX) seen.harmless.clear()
   for (const [name, value] of variables) {
-    const values = getOrInsert(seen.harmless, name, () => new Set())
+    const values = seen.harmless.getOrInsertComputed(name, () => new Set())
     if (seen.suspects.includes(name)) values.clear()
     else if (values.size < HARMLESS_VALUES_MAX) values.add(value)
   }

@@ -55,7 +55,7 @@ function withoutPrefixes(
 ): { readonly prefixes: readonly string[]; readonly rest: readonly string[] } {
   const prefixes: string[] = []
   const rest: string[] = []
-  for (let at = 0; at < args.length; ) {
+  for (let at = 0; at < args.length;) {
     const match = matchOption(FAMILIES[family].driver.options, args, at)
     const end = at + (match?.argCount ?? 1)
     if (match?.name === '-B') prefixes.push(match.value ?? '')

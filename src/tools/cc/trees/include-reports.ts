@@ -59,10 +59,7 @@ export class StoredIncludeReports implements IncludeReports {
 
   get(command: string): IncludeReport | undefined {
     const [row] =
-      this.#tables?.all(
-        'SELECT digest, CAST(paths AS BLOB) AS paths FROM reports WHERE command = ?',
-        OF_DIRECTIVES + command,
-      ) ?? []
+      this.#tables?.all('SELECT digest, paths FROM reports WHERE command = ?', OF_DIRECTIVES + command) ?? []
     return row && { digest: String(row['digest']), includes: includesFrom(nulSeparated(row['paths'])) }
   }
 

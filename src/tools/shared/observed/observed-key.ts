@@ -1,6 +1,5 @@
 import type { TreeFile } from '../../../action/input-tree.ts'
 import { Tree } from '../../../action/tree.ts'
-import { getOrInsert } from '../../../base/collections/memoize.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { type ActionKey, encodeList } from '../../../cache/digest.ts'
@@ -111,7 +110,7 @@ async function stateOfInputs(
     }
     if (kind !== 'file') continue
     // `#pragma once` takes hard links for one file.
-    if (!relocation) states.push(getOrInsert(firstNames, `${stat.dev} ${stat.ino}`, () => path))
+    if (!relocation) states.push(firstNames.getOrInsertComputed(`${stat.dev} ${stat.ino}`, () => path))
     const content = await table.digest(entry)
     if (content !== undefined) files.push({ path, ...content, mtimeSeconds: Math.floor(stat.mtimeMs / 1000) })
     else states.push(stat)

@@ -1,6 +1,5 @@
 import { posix } from 'node:path'
 import { isAtOrBelow } from '../../../action/shown-paths.ts'
-import { getOrInsert } from '../../../base/collections/memoize.ts'
 import { baseName, folderOf, inFolder, NULL_DEVICE } from '../../../base/paths/file-name.ts'
 import type { Uncached } from '../../../cache/uncached.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
@@ -116,7 +115,7 @@ export function listedPaths(
 /** Resolves the paths of many files, and each of their directories only once. */
 export function realPathFinder(table: PathTable): (entry: FileEntry) => string {
   const directories = new Map<string, string>()
-  const resolve = (path: string) => getOrInsert(directories, path, () => table.realPath(path) ?? path)
+  const resolve = (path: string) => directories.getOrInsertComputed(path, () => table.realPath(path) ?? path)
   return ({ path, folder, name, stat }) =>
     stat === undefined || stat.link !== undefined || folder.path === '/'
       ? resolve(path)

@@ -25,7 +25,7 @@ function searches(settings?: Parameters<typeof trace>[2]): number {
 }
 
 const { v8 } = process.versions
-const skip = !v8.startsWith('13.') && 'this V8 has no such flags'
+const skip = !v8.startsWith('14.') && 'this V8 has no such flags'
 
 test('buffers that come and go do not have the whole heap searched', { skip }, () => {
   assert.ok(searches() > 0)
@@ -49,8 +49,8 @@ test('garbage is collected before the heap has grown to a multiple of its live d
   assert.ok(peak > liveBytes && peak < 1.8 * liveBytes, `${peak} bytes`)
 })
 
-test('a V8 that cannot count buffers as heap prints nothing', () => {
-  const settings = ['12.4.254.21-node.24', LARGE_MACHINE_BYTES] as const
+test('a later V8, whose flags are unknown, keeps its defaults and prints nothing', () => {
+  const settings = ['15.0.0', LARGE_MACHINE_BYTES] as const
   assert.ok(searches(settings) > 0)
   assert.equal(trace('--trace-gc', BUFFERS, settings).stderr, '')
 })

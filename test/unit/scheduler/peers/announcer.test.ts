@@ -49,7 +49,7 @@ async function nodeAndStranger(listen: (session: MeshSession) => Promise<void>) 
 /** Reads everything, and writes down what was running. */
 function reader(heard: number[]): (session: MeshSession) => Promise<void> {
   return async (session) => {
-    for (let last: Announcement | undefined; ; ) {
+    for (let last: Announcement | undefined; ;) {
       const frame = await session.read(ANNOUNCEMENT_MAX_BYTES)
       if (frame === undefined) return
       last = decodeAnnouncement(frame, last)

@@ -31,7 +31,7 @@ export function parseDependencyInfo(file: Uint8Array): DependencyInfo | undefine
   const bytes = asBuffer(file)
   const found = { inputs: new Set<string>(), missing: new Set<string>(), outputs: new Set<string>() }
   if (bytes[0] !== VERSION) return undefined
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = bytes.indexOf(0, at + 1)
     if (end < 0) return undefined
     if (at > 0) {

@@ -108,7 +108,7 @@ test('only so many compilers are asked at once', async () => {
   const query = { invocation: compileOf(['-c', 'a.c'], '/ws'), compiler: '/usr/bin/gcc', cwd: '/ws', env: new Map() }
   const answers = Array.from({ length: 3 * REPORTED_INCLUDES_AT_ONCE_MAX }, () => told.find(query))
   let most = 0
-  for (let done = 0; done < answers.length; ) {
+  for (let done = 0; done < answers.length;) {
     await new Promise((resolve) => setImmediate(resolve))
     most = Math.max(most, running)
     const next = waiting.shift()
