@@ -11,7 +11,7 @@ import { fields, word } from '../base/data/shape.ts'
 import { fileView } from '../base/files/file-view.ts'
 import { ifThere } from '../base/files/if-there.ts'
 import type { SyncFiles } from '../base/files/sync-files.ts'
-import { temporaryFolder } from '../base/files/temporary-folder.ts'
+import { privateTemporaryFolder, temporaryFolder } from '../base/files/temporary-folder.ts'
 import { BUILD_SPAWNER_OPTION, DEFERRED_NODE_FILE } from '../base/launcher/launcher-constants.ts'
 import { PART_QUERY } from '../base/launcher/record-constants.ts'
 import { INPUT_WATCHES_REST_MS } from '../base/limits/idle-limits.ts'
@@ -277,6 +277,8 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
         id === mesh.self ? settings.name : (peers.get(id)?.announcement.name ?? shared.provenance.names.get(id) ?? id),
     }),
     temporaryFolder: temporaryFolder(stateDirectory),
+    temporaryFile: (extension: string) =>
+      join(privateTemporaryFolder(stateDirectory), `hg-${random.hex(8)}${extension}`),
     runInNode: parts.runInNode,
     treeFiles: files,
     folderEvents: startFolderEvents(basics, parts),

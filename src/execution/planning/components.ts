@@ -23,6 +23,7 @@ export interface ToolComponents
       | 'innerCalls'
       | 'runInNode'
       | 'temporaryFolder'
+      | 'temporaryFile'
     >,
     Pick<InputCheckComponents, 'folderEvents'> {
   /** All planning reads files through it. */

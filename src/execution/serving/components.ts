@@ -73,6 +73,8 @@ export interface ServingComponents {
   readonly innerCalls: InnerCalls
   readonly runInNode: RunInNode
   readonly temporaryFolder: string
+  /** A new path for a file that no other user can read, whatever its mode. */
+  readonly temporaryFile: (extension: string) => string
   readonly treeFiles: Pick<SyncFiles, 'stat' | 'lstat' | 'read' | 'clocks'>
 }
 

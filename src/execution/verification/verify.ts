@@ -18,7 +18,7 @@ import type { VerifiedBuilds } from './verified-builds.ts'
 import type { WrongResults } from './wrong-results.ts'
 
 export type VerifyingComponents = IdlePeersComponents &
-  Pick<ToolComponents, 'random' | 'temporaryFolder'> & {
+  Pick<ToolComponents, 'random' | 'temporaryFile'> & {
     readonly verified: VerifiedBuilds
     readonly wrongResults: WrongResults
     readonly ledger: Pick<SamplingLedger, 'suspect'>
@@ -73,11 +73,11 @@ async function compileSilently(
   job: CallJob,
   { links, redirectedTo, learnsInputs }: Comparison,
 ): Promise<Produced | undefined> {
-  const { random, temporaryFolder, localSlots, pendingOutputs } = components
+  const { temporaryFile, localSlots, pendingOutputs } = components
   const { launcher } = job.call
   const { compiler, args, cwd } = launcher.hello
   // A call that links leaves no object behind.
-  const redirected = links ? redirectedTo?.(`${temporaryFolder}/hg-${random.hex(8)}`) : undefined
+  const redirected = links ? redirectedTo?.(temporaryFile('')) : undefined
   for (const path of redirected?.paths ?? []) launcher.temporary(path)
   const argv = [
     compiler,

@@ -1,4 +1,4 @@
-import { basename, isAbsolute, join, relative, resolve } from 'node:path'
+import { basename, isAbsolute, relative, resolve } from 'node:path'
 import type { LocalReason } from '../../action/local-reason.ts'
 import { asBuffer } from '../../base/data/bytes.ts'
 import { bytesOf } from '../../base/data/content.ts'
@@ -169,7 +169,7 @@ function remotePlan(components: TidyComponents, toolchain: Toolchain, tree: Pack
 }
 
 function cachingPlan(components: TidyComponents, call: Call, { key, tree, database, compile }: Scanned): CachingPlan {
-  const { random, temporaryFolder, files, table } = components
+  const { temporaryFile, files, table } = components
   let listed: readonly string[] = []
   const check = new InputCheck(components, call.began)
   const { cwd, compiler } = call.hello
@@ -183,7 +183,7 @@ function cachingPlan(components: TidyComponents, call: Call, { key, tree, databa
   return {
     watchInputs: () => check.watch(joinPaths(tree.inputs(), { probed })),
     async runLocally(request, launcher) {
-      const path = join(temporaryFolder, `hg-${random.hex(8)}.d`)
+      const path = temporaryFile('.d')
       if (path.includes(',')) return launcher.run(request)
       launcher.temporary(path)
       // clang-tidy drops all options that begin with `-M`.

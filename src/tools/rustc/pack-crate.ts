@@ -72,11 +72,11 @@ export async function packCrate(components: RustcComponents, crate: Crate): Prom
 
 /** Has the local rustc expand the crate, which takes about a tenth of a compile. */
 async function listSources(
-  { clock, random, temporaryFolder, lightSlots, table }: RustcComponents,
+  { clock, temporaryFile, lightSlots, table }: RustcComponents,
   { call: { launcher, times }, command, toolchain }: Crate,
 ): Promise<Uint8Array | undefined> {
   if (launcher === undefined) return undefined
-  const path = `${temporaryFolder}/hg-${random.hex(8)}.d`
+  const path = temporaryFile('.d')
   const args = command.options.flatMap(({ name, args }) => (name === '--emit' ? [] : args))
   const begun = clock.now()
   launcher.temporary(path)

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 import { type AgentComponents, serveLauncher } from '../../../src/agent/agent.ts'
 import { NO_BUILD_OBSERVER } from '../../../src/agent/build-observer.ts'
@@ -159,6 +160,7 @@ export function agentBench({
     lightSlots,
     jobs,
     temporaryFolder: '/tmp',
+    temporaryFile: (extension: string) => `/tmp/hg-${randomBytes(8).toString('hex')}${extension}`,
     runInNode: async () => undefined,
     dispatcher: {
       slotsFor: () => peers.length,

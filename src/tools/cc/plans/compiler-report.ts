@@ -1,4 +1,4 @@
-import { join } from 'node:path'
+import { basename } from 'node:path'
 import { lazy } from '../../../base/collections/memoize.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
@@ -61,16 +61,15 @@ export class CompilerReport {
 
   /** Runs the call's own command, with the options that make it report. It runs once more without them if they show. */
   async run(request: ChildRequest, launcher: LauncherConnection): Promise<ChildResult | undefined> {
-    const { random, temporaryFolder, files } = this.#components
+    const { temporaryFile, files } = this.#components
     const { call, invocation } = this.#init
     const { argv, env = [] } = request
     const start = argv.indexOf(launcher.hello.compiler) + 1
     if (start === 0 || request.onOutput !== undefined) return launcher.run(request)
-    const name = `hg-${random.hex(8)}.d`
     // A compiler writes only one dependency file, and one in a container would write it elsewhere.
     const hasNoList = invocation.dependency === undefined && !isList(invocation) && isPreprocessed(invocation)
     const lists = hasNoList && this.#hidesAddedOptions() && !hasOtherView(this.#components, call)
-    const path = join(temporaryFolder, name)
+    const path = lists ? temporaryFile('.d') : ''
     const { mayCheckTime } = this
     if (lists) launcher.temporary(path)
     const variables = mayCheckTime && invocation.mode !== 'link' ? timeCheckVariables(this.#init.toolchain) : []
@@ -81,7 +80,8 @@ export class CompilerReport {
     })
     if (child === undefined) return undefined
     if (mayCheckTime && reportsTimeMacro(child.stderr)) this.#missedTime = Promise.resolve(true)
-    const isShown = (mayCheckTime && showsTimeCheck(child.stderr)) || (lists && asBuffer(child.stderr).includes(name))
+    const isShown =
+      (mayCheckTime && showsTimeCheck(child.stderr)) || (lists && asBuffer(child.stderr).includes(basename(path)))
     if (isShown) return launcher.run(request)
     if (mayCheckTime) this.noteNoTime()
     const listed = lists ? filesOfRule(files.read(path, PRINTED_MAX_BYTES)) : []

@@ -1,5 +1,5 @@
 import { unlink } from 'node:fs'
-import { join } from 'node:path'
+import { basename } from 'node:path'
 import { preprocessedFiles } from '../../../action/line-markers.ts'
 import { prerequisites } from '../../../action/make-rule.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
@@ -113,9 +113,8 @@ async function preprocess(
   compile: QueriedCompile,
   signal: AbortSignal,
 ): Promise<PreprocessorOutput | Uncached> {
-  const { random, temporaryFolder, files } = components
-  const name = `hg-${random.hex(8)}.d`
-  const list = join(temporaryFolder, name)
+  const { temporaryFile, files } = components
+  const list = temporaryFile('.d')
   const { namesUsedHeader } = FAMILIES[compile.invocation.family].precompiled
   // `-dD` keeps the definitions of macros, which debug information and warnings may depend on.
   const mode = ['-E', '-dD', '-v', ...namesUsedHeader, '-MD', '-MF', list, '-MT', 'inputs']
@@ -124,7 +123,9 @@ async function preprocess(
   unlink(list, () => undefined) // A run that failed may not have written it.
   if (child?.overflowed) return { reason: 'input-too-large' }
   if (child === undefined || rule === undefined) return { reason: 'preprocess-failed' }
-  const messages = asBuffer(child.stderr).toString('latin1').replaceAll(name, '').replace(RESPONSE_FILE, '')
+  // The list's path differs between runs and machines. On Windows, a compiler may spell its directory in another way.
+  const printed = asBuffer(child.stderr).toString('latin1')
+  const messages = printed.replaceAll(list, '/tmp/').replaceAll(basename(list), '').replace(RESPONSE_FILE, '')
   return { text: child.stdout, messages, listed: prerequisites(asBuffer(rule).toString()) }
 }
 

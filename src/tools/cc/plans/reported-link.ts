@@ -35,7 +35,7 @@ export class ReportedLink {
     this.#links = links
     this.#link = link
     this.#cwd = cwd
-    this.path = `${components.temporaryFolder}/hg-${components.random.hex(8)}.dat`
+    this.path = components.temporaryFile('.dat')
     this.verdict = links.verdicts.of(link)
   }
 
