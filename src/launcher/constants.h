@@ -77,6 +77,7 @@
 #ifndef ANSWER_OUTSIDE_BUILD_MS
 #define ANSWER_OUTSIDE_BUILD_MS 2000
 #endif
+#define COMMAND_LOOKUP_QUERY "command-lookup"
 #define CONFIRMED_ANSWERS 4096
 #define DIGESTS_NAME "file-digests"
 #define EARLY_CALL_REPORT "ran\t"

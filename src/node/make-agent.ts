@@ -13,7 +13,7 @@ import { ifThere } from '../base/files/if-there.ts'
 import type { SyncFiles } from '../base/files/sync-files.ts'
 import { privateTemporaryFolder, temporaryFolder } from '../base/files/temporary-folder.ts'
 import { BUILD_SPAWNER_OPTION, DEFERRED_NODE_FILE } from '../base/launcher/launcher-constants.ts'
-import { PART_QUERY } from '../base/launcher/record-constants.ts'
+import { COMMAND_LOOKUP_QUERY, PART_QUERY } from '../base/launcher/record-constants.ts'
 import { INPUT_WATCHES_REST_MS } from '../base/limits/idle-limits.ts'
 import { FolderEvents } from '../cache/inputs/folder-events.ts'
 import { PreviousActions } from '../cache/previous-actions.ts'
@@ -157,7 +157,8 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     ['flush', (args: unknown) => flush(basics, parts, args)],
   ])
   const answer = async (name: string, args: unknown) => {
-    if (name !== PART_QUERY) basics.reports.catchUp() // Reports cost less in large batches.
+    // Reports cost less in large batches, and these two queries come once for each hit.
+    if (name !== PART_QUERY && name !== COMMAND_LOOKUP_QUERY) basics.reports.catchUp()
     return handlers.get(name)?.(args)
   }
   const server = new AgentServer(

@@ -14,6 +14,8 @@ export const PART_NAME_BYTES = 16
 export const PART_STATES = { unchecked: 0, pending: 1, ready: 2 } as const
 /** A launcher asks this for the result of a pending part. */
 export const PART_QUERY = 'pack-part'
+/** The command runner asks this for a record that it lacks. */
+export const COMMAND_LOOKUP_QUERY = 'command-lookup'
 
 /** The file beside the agent's socket in which the node publishes its state. */
 export const STATE_NAME = 'agent.state'

@@ -1,5 +1,6 @@
 import type { ServedCall } from '../../agent/call-recorder.ts'
 import { parseJson } from '../../base/data/json.ts'
+import { COMMAND_LOOKUP_QUERY } from '../../base/launcher/record-constants.ts'
 import type { Planned, Untouched } from '../../contract/tool.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { LauncherConnection } from '../../execution/calls/launcher-connection.ts'
@@ -33,7 +34,7 @@ export function commandCache(given: CommandComponents): CommandCache {
   const slow = new SlowAnswers(components)
   return {
     answers: [
-      ['command-lookup', (query) => isLookup(query) && slow.answer(runs.lookUp(query))],
+      [COMMAND_LOOKUP_QUERY, (query) => isLookup(query) && slow.answer(runs.lookUp(query))],
       ['command-inner-call', (question) => inner.describe(question)],
       ['command-ended', (outcome) => isOutcome(outcome) && slow.answer(runs.ended(outcome))],
       ['command-answer', (question) => slow.resume(question)],

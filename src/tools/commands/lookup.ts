@@ -1,51 +1,28 @@
+import { lazy } from '../../base/collections/memoize.ts'
 import type { Sha256Hex } from '../../base/data/digest.ts'
-import type { Shape } from '../../base/data/shape.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
-import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
 import type { CommandComponents } from './components.ts'
 import { meetsCondition } from './context.ts'
 import { type BuildDirectories, callOfCommand, isInAny, originsOf, sharingOf } from './destinations.ts'
 import {
-  entryIn,
   isList,
   isPieceEntry,
   isResultEntry,
   listAt,
-  OUTPUT_NAMES,
   pieceAt,
   RESULT_VERSIONS_MAX,
   type ResultEntry,
   resultAt,
   runAt,
 } from './entries.ts'
+import { type Found, findEntryAnywhere } from './find-entry.ts'
 import { MAY_HOLD_DATE } from './inputs.ts'
 import type { CommandQuery } from './messages.ts'
 import { ALWAYS, offsetsOf, type Period, periodsAt } from './periods.ts'
 import { readListRecord, statesOf, writeListRecord, writeResultRecord } from './records.ts'
-
-/** Lookups have deadlines of their own. */
-const NEVER_ABORTED = new AbortController().signal
-
-export interface Found<Entry> {
-  readonly key: ActionKey
-  readonly entry: Entry
-  /** Its large outputs may be evicted at any time. The command runner then finds their files missing. */
-  readonly result: CompileResult
-}
-
-export async function findEntry<Entry>(
-  { cache }: CommandComponents,
-  key: ActionKey,
-  shape: Shape<Entry>,
-  sharing: Sharing,
-): Promise<Found<Entry> | undefined> {
-  const { result } = (await cache.look(key, OUTPUT_NAMES, 'mesh', NEVER_ABORTED, sharing)) ?? {}
-  const entry = result && entryIn(shape, result)
-  result?.stored?.release()
-  return result && entry && { key, entry, result }
-}
+import { hasRefusal } from './shared-refusals.ts'
 
 /** The periods under which a command with these inputs may have a result now, the longest first. */
 export function periodsOf(inputs: readonly string[], { utcOffset }: CommandQuery, nowMs: number): readonly Period[] {
@@ -56,7 +33,7 @@ export function periodsOf(inputs: readonly string[], { utcOffset }: CommandQuery
 export async function lookUpCommand(
   components: CommandComponents & { readonly directories: BuildDirectories },
   query: CommandQuery,
-  alongside: (sharing: Sharing, hasList: Promise<boolean>) => Promise<void>,
+  alongside: (sharing: () => Sharing, hasList: Promise<boolean>) => Promise<void>,
 ): Promise<boolean> {
   const { cache, clock } = components
   const { looked, lists } = query
@@ -65,9 +42,11 @@ export async function lookUpCommand(
   if (list === undefined) return false
   const periods = lists.length === 0 ? [] : periodsOf(list.inputs, query, clock.wallTime())
   const local = periods.filter((period) => cache.has(resultAt(looked, period, 0)))
-  const sharing = (list.staysHere ? undefined : sharingOf(components, call, list)) ?? NOT_SHARED
+  // Others need not be asked for the first entries of a command that has run here, or has come in an archive.
+  const isKnown = lists.length === 0 && (cache.has(listAt(looked)) || hasRefusal(components, query.name))
+  const sharing = lazy(() => (list.staysHere || isKnown ? undefined : sharingOf(components, call, list)) ?? NOT_SHARED)
   const states = statesOf(components, [listAt(looked)])
-  const findList = () => findEntry(components, listAt(looked), isList, sharing)
+  const findList = () => findEntryAnywhere(components, listAt(looked), isList, sharing)
   const nextList = local.length === 0 ? findList() : undefined
   if (lists.length === 0) await alongside(sharing, Promise.resolve(nextList).then(Boolean))
   const candidates = local.length === 0 ? periods : local
@@ -91,11 +70,11 @@ async function findResult(
   components: CommandComponents,
   { looked, context }: CommandQuery,
   period: Period,
-  sharing: Sharing,
+  sharing: () => Sharing,
 ): Promise<FoundResult | undefined> {
   const first = Math.max(nextVersion(components, looked, period) - 1, 0)
   for (let version = first; version < RESULT_VERSIONS_MAX; version += 1) {
-    const found = await findEntry(components, resultAt(looked, period, version), isResultEntry, sharing)
+    const found = await findEntryAnywhere(components, resultAt(looked, period, version), isResultEntry, sharing)
     if (found === undefined || meetsCondition(context, found.entry.context))
       return found && { ...found, period, version }
   }
@@ -120,7 +99,7 @@ function staysWithin({ effects }: ResultEntry, directories: readonly string[]): 
 export async function recordResult(
   components: CommandComponents,
   name: Sha256Hex,
-  found: FoundResult & { readonly inputs: readonly string[]; readonly sharing: Sharing },
+  found: FoundResult & { readonly inputs: readonly string[]; readonly sharing: () => Sharing },
 ): Promise<boolean> {
   const { cache, localStore, clock } = components
   const { key, entry, result, period, version, inputs, sharing } = found
@@ -142,6 +121,6 @@ export async function recordResult(
   }
   const states = statesOf(components, [key, ...entry.innerKeys])
   const findPiece = async (digest: Sha256Hex) =>
-    (await findEntry(components, pieceAt(name, digest), isPieceEntry, sharing))?.result
+    (await findEntryAnywhere(components, pieceAt(name, digest), isPieceEntry, sharing))?.result
   return writeResultRecord(components, name, { entry, result, findPiece, summary, period, states })
 }

@@ -5,7 +5,7 @@ import type { Call } from '../../execution/calls/call.ts'
 import type { CommandComponents } from './components.ts'
 import { sharingOf } from './destinations.ts'
 import { entryResult, refusalAt } from './entries.ts'
-import { findEntry } from './lookup.ts'
+import { findEntry, findEntryAnywhere } from './find-entry.ts'
 import { isReportedRun } from './messages.ts'
 
 // A node learns which commands are observed in vain, but a CI job has a new node each time. So that is kept in the cache too.
@@ -38,10 +38,14 @@ export async function shareRefusal(
   await components.cache.store(key, entryResult(entry), run.cpuMs, undefined, sharing)
 }
 
+export function hasRefusal(components: CommandComponents, name: Sha256Hex): boolean {
+  return components.cache.has(keyOf(components, name, 'final'))
+}
+
 export async function findRefusal(
   components: CommandComponents,
   name: Sha256Hex,
-  sharing: Sharing,
+  sharing: () => Sharing,
 ): Promise<SharedRefusal | undefined> {
-  return (await findEntry(components, keyOf(components, name, 'final'), isRefusal, sharing))?.entry
+  return (await findEntryAnywhere(components, keyOf(components, name, 'final'), isRefusal, sharing))?.entry
 }

@@ -21,7 +21,7 @@ export class SlowAnswers {
     const answered = new AbortController()
     const isLate = Symbol()
     const late = pause(this.#clock, LAUNCHER_SILENCE_MS / 4, answered.signal).then(() => isLate)
-    const answer = await Promise.race([work, late]).finally(() => answered.abort())
+    const answer = await Promise.race([work, late]).finally(() => answered.abort(isLate))
     if (answer !== isLate) return answer
     this.#pending.set(++this.#count, Promise.resolve(work))
     return { pending: this.#count }

@@ -19,9 +19,10 @@ import {
   resultAt,
   runAt,
 } from './entries.ts'
+import { findEntry } from './find-entry.ts'
 import type { ObservedRun } from './identify-run.ts'
 import { MAY_HOLD_DATE } from './inputs.ts'
-import { findEntry, nextVersion, periodsOf, recordResult } from './lookup.ts'
+import { nextVersion, periodsOf, recordResult } from './lookup.ts'
 import { hasContents } from './messages.ts'
 import type { Piece } from './output-files.ts'
 import { ALWAYS, agreedPeriod, offsetsOf, type Period, periodAt } from './periods.ts'
@@ -185,7 +186,7 @@ async function storeResult(
   const record = async () => {
     const found = await findEntry(components, at, isResultEntry, NOT_SHARED)
     if (found !== undefined)
-      await recordResult(components, key, { ...found, period, version, inputs, sharing: NOT_SHARED })
+      await recordResult(components, key, { ...found, period, version, inputs, sharing: () => NOT_SHARED })
   }
   const stored = save(components, run, at, entryResult(entry, packed.outputs))
   components.cache.expectStore(stored.then(record).catch(() => undefined)) // A lookup then writes the record.

@@ -89,7 +89,7 @@ static struct key derived_key(const struct key *key, const char *purpose) {
 /* Has the node write the record for `command.looked`, if the cache has anything for that. False if the node is lost. */
 static bool fetch_record(struct record *record) {
   struct bytes json = begin_query();
-  const char *answer = ask("command-lookup", &json);
+  const char *answer = ask(COMMAND_LOOKUP_QUERY, &json);
   *record = answer != NULL && strcmp(answer, "true") == 0 ? read_record(&command.looked) : (struct record){0};
   return answer != NULL;
 }
