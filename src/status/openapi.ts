@@ -1,5 +1,5 @@
-import { toJsonSchema, toJsonSchemaDefs } from '@valibot/to-json-schema'
-import { fields, flag, type Shape, schemaOf, text } from '../base/data/shape.ts'
+import assert from 'node:assert/strict'
+import { type DescribedShape, fields, flag, type JsonSchema, type Shape, text } from '../base/data/shape.ts'
 import { ACTIVITY_JOBS_MAX } from '../base/limits/limits.ts'
 import { isBuildDetails, isJobDetails, isMeshBuilds, isMeshJobs } from './activity.ts'
 import { isBuildCommands } from './command-listing.ts'
@@ -70,22 +70,15 @@ const TOKEN = 'The file `http.token` in the state directory. On Linux, the nodeâ
 const isError = fields({ error: text })
 
 /** The shapes that are described once and referred to by name. */
-const definitions = {
-  Worker: schemaOf(isWorkerStatus),
-  Job: schemaOf(isJobStatus),
-  Build: schemaOf(isBuildStatus),
-  Explanation: schemaOf(isExplanation),
-  Commands: schemaOf(isBuildCommands),
-  Event: schemaOf(isLiveNews),
-  Error: schemaOf(isError),
-}
-
-const CONVERSION = {
-  target: 'draft-2020-12' as const,
-  typeMode: 'output' as const,
-  ignoreActions: ['finite', 'max_length'],
-  overrideRef: ({ referenceId }: { readonly referenceId: string }) => `#/components/schemas/${referenceId}`,
-}
+const NAMES: ReadonlyMap<Shape<unknown>, string> = new Map<Shape<unknown>, string>([
+  [isWorkerStatus, 'Worker'],
+  [isJobStatus, 'Job'],
+  [isBuildStatus, 'Build'],
+  [isExplanation, 'Explanation'],
+  [isBuildCommands, 'Commands'],
+  [isLiveNews, 'Event'],
+  [isError, 'Error'],
+])
 
 /** The OpenAPI description. Its schemas come from the shapes that define the responses' types. */
 export function openApi(version: string): object {
@@ -98,13 +91,22 @@ export function openApi(version: string): object {
     info: { title: 'hybridgrid node', version },
     paths: Object.fromEntries(paths),
     components: {
-      schemas: toJsonSchemaDefs(definitions, CONVERSION),
+      schemas: Object.fromEntries([...NAMES].map(([shape, name]) => [name, definitionOf(shape)])),
       securitySchemes: { token: { type: 'http', scheme: 'bearer', description: TOKEN } },
     },
   }
 }
 
 function response(description: string, body: Shape<unknown>, type = 'application/json'): object {
-  const { $schema: _, $defs: _defs, ...schema } = toJsonSchema(schemaOf(body), { ...CONVERSION, definitions })
-  return { description, content: { [type]: { schema } } }
+  return { description, content: { [type]: { schema: schemaOf(body) } } }
+}
+
+function schemaOf(shape: Shape<unknown>): JsonSchema {
+  const name = NAMES.get(shape)
+  return name === undefined ? definitionOf(shape) : { $ref: `#/components/schemas/${name}` }
+}
+
+function definitionOf({ describe }: DescribedShape<unknown>): JsonSchema {
+  assert(describe, 'a response has a shape that cannot describe itself')
+  return describe(schemaOf)
 }
