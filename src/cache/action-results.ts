@@ -36,11 +36,11 @@ export class DiskResults implements ActionResults {
     return stored
   }
 
-  /** Reads all results, or those used after a wall time, oldest first. This does not count as using them. */
-  *list(usedAfter = Number.NEGATIVE_INFINITY): Iterable<readonly [ActionKey, ActionResult]> {
+  /** Reads all results, or those with a wanted time of last use, oldest first. This does not count as using them. */
+  *list(isWanted: (usedAt: number) => boolean = () => true): Iterable<readonly [ActionKey, ActionResult]> {
     const files = this.#files.index.all().filter(({ area }) => area === 'results')
     for (const file of files.sort((a, b) => a.usedAt - b.usedAt)) {
-      const bytes = file.usedAt > usedAfter ? this.#files.readNow(file) : undefined
+      const bytes = isWanted(file.usedAt) ? this.#files.readNow(file) : undefined
       const result = bytes && resultIn(keyOf(file), bytes)
       if (result !== undefined) yield [keyOf(file), result]
     }

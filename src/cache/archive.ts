@@ -151,12 +151,12 @@ async function exportArchive(
 /** The results that were used since a wall time, and the manifests that lead to them from other directories. */
 async function* usedSince(cache: ArchiveComponents['cache'], time: number): AsyncIterable<KeyedResult> {
   const used = new Set<string>()
-  for (const entry of cache.list(time)) {
+  for (const entry of cache.list((usedAt) => usedAt > time)) {
     used.add(entry[0])
     yield entry
   }
   // A hit under its own key does not read such a manifest.
-  for (const [key, result] of cache.list()) {
+  for (const [key, result] of cache.list((usedAt) => usedAt <= time)) {
     await nextTurn()
     const [only, ...others] = result.outputs
     if (used.has(key) || result.costMs > 0 || others.length > 0 || !only || only.bytes > MANIFEST_MAX_BYTES) continue

@@ -71,7 +71,7 @@ export function createCache(components: CacheComponents, init: CacheFilesInit): 
     blobs,
     results,
     records: new CallRecords({ files, results }, init),
-    list: (usedAfter) => results.list(usedAfter),
+    list: (isWanted) => results.list(isWanted),
     imports: files.imports,
     stats: () => ({
       ...init,
