@@ -22,7 +22,6 @@ import { MAY_HOLD_DATE } from './inputs.ts'
 import type { CommandQuery } from './messages.ts'
 import { ALWAYS, offsetsOf, type Period, periodsAt } from './periods.ts'
 import { readListRecord, statesOf, writeListRecord, writeResultRecord } from './records.ts'
-import { hasRefusal } from './shared-refusals.ts'
 
 /** The periods under which a command with these inputs may have a result now, the longest first. */
 export function periodsOf(inputs: readonly string[], { utcOffset }: CommandQuery, nowMs: number): readonly Period[] {
@@ -42,8 +41,8 @@ export async function lookUpCommand(
   if (list === undefined) return false
   const periods = lists.length === 0 ? [] : periodsOf(list.inputs, query, clock.wallTime())
   const local = periods.filter((period) => cache.has(resultAt(looked, period, 0)))
-  // Others need not be asked for the first entries of a command that has run here, or has come in an archive.
-  const isKnown = lists.length === 0 && (cache.has(listAt(looked)) || hasRefusal(components, query.name))
+  // Others need not be asked for the first entries of a command whose list of inputs is here.
+  const isKnown = lists.length === 0 && cache.has(listAt(looked))
   const sharing = lazy(() => (list.staysHere || isKnown ? undefined : sharingOf(components, call, list)) ?? NOT_SHARED)
   const states = statesOf(components, [listAt(looked)])
   const findList = () => findEntryAnywhere(components, listAt(looked), isList, sharing)

@@ -38,10 +38,6 @@ export async function shareRefusal(
   await components.cache.store(key, entryResult(entry), run.cpuMs, undefined, sharing)
 }
 
-export function hasRefusal(components: CommandComponents, name: Sha256Hex): boolean {
-  return components.cache.has(keyOf(components, name, 'final'))
-}
-
 export async function findRefusal(
   components: CommandComponents,
   name: Sha256Hex,
