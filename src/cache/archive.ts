@@ -159,7 +159,7 @@ async function* usedSince(cache: ArchiveComponents['cache'], time: number): Asyn
   for (const [key, result] of cache.list((usedAt) => usedAt <= time)) {
     await nextTurn()
     const [only, ...others] = result.outputs
-    if (used.has(key) || result.costMs > 0 || others.length > 0 || !only || only.bytes > MANIFEST_MAX_BYTES) continue
+    if (result.costMs > 0 || others.length > 0 || !only || only.bytes > MANIFEST_MAX_BYTES) continue
     const named = Buffer.from((await cache.blobs.read(only.digest)) ?? [])
       .toString('latin1')
       .match(/[\da-f]{64}/g)

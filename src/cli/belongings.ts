@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
 import { namesIn } from '../base/files/names-in.ts'
 import { privateFolder } from '../base/files/private-folder.ts'
+import { TEMPORARY_NAME } from '../base/files/temporary-folder.ts'
 import { STARTING_FOLDER } from '../base/launcher/launcher-constants.ts'
 import { DIGESTS_NAME, REPORTS_NAME, STATE_NAME } from '../base/launcher/record-constants.ts'
 import { FORMAT_VERSIONS } from '../base/state/format-versions.ts'
@@ -72,6 +73,7 @@ const STATE = new Set([
   REPORTS_NAME,
   STARTING_FOLDER,
   STATE_NAME,
+  TEMPORARY_NAME,
   'agent.sock',
   'auto-mesh.key',
   'compilers',

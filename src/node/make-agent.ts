@@ -221,6 +221,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
   const directory = observerBeside(parts.launcher)
   const logDirectory = temporaryFolder(stateDirectory)
   const observer = directory === undefined ? undefined : { directory, logDirectory, random, table: basics.table }
+  const privateTemporary = privateTemporaryFolder(stateDirectory)
   const costs = new JobCosts()
   const speedOf = (peer: PeerId) => speedRatio(peers.get(peer)?.announcement, parts.processor)
   const relativeSpeeds = new RelativeSpeeds({ clock, speedOf }, { measures: settings.fixedLoad === undefined })
@@ -278,8 +279,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
         id === mesh.self ? settings.name : (peers.get(id)?.announcement.name ?? shared.provenance.names.get(id) ?? id),
     }),
     temporaryFolder: temporaryFolder(stateDirectory),
-    temporaryFile: (extension: string) =>
-      join(privateTemporaryFolder(stateDirectory), `hg-${random.hex(8)}${extension}`),
+    temporaryFile: (extension: string) => join(privateTemporary(), `hg-${random.hex(8)}${extension}`),
     runInNode: parts.runInNode,
     treeFiles: files,
     folderEvents: startFolderEvents(basics, parts),

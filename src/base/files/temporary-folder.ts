@@ -1,9 +1,15 @@
 import { accessSync, constants } from 'node:fs'
 import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { ifThere } from './if-there.ts'
+import { makeFolder } from './make-folder.ts'
 import { isPrivateFolder, makePrivateFolder, privateFolder } from './private-folder.ts'
 
 /** The directories that compilers also fall back on when TMPDIR is not writable. */
 const USUAL_PLACES = ['/tmp', '/var/tmp'] as const
+
+/** In the state directory, for when another user has taken our directory's name in /tmp. */
+export const TEMPORARY_NAME = 'temporary'
 
 /** The first writable directory among TMPDIR and the usual fallbacks, or `otherwise` if there is none. */
 export function temporaryFolder(otherwise: string, wanted: string = tmpdir()): string {
@@ -11,13 +17,20 @@ export function temporaryFolder(otherwise: string, wanted: string = tmpdir()): s
 }
 
 /**
- * A directory for temporary files that compilers create, which get the permissions of the build's umask. Only this user can
- * enter it. Ask again for each file, because the system may clean up /tmp at any time.
+ * Returns a function that gives the directory for temporary files that compilers create, with the permissions of the build's
+ * umask. Only this user can enter it. Call the function for each file, because the system may clean up /tmp at any time.
  */
-export function privateTemporaryFolder(stateDirectory: string): string {
-  if (process.platform === 'win32') return temporaryFolder(stateDirectory) // Each user has their own.
-  const folder = privateFolder(stateDirectory)
-  return isPrivateFolder(folder) || makePrivateFolder(folder) ? folder : stateDirectory
+export function privateTemporaryFolder(
+  stateDirectory: string,
+  usual: string = privateFolder(stateDirectory),
+): () => string {
+  if (process.platform === 'win32') return () => temporaryFolder(stateDirectory) // Each user has their own.
+  return () => {
+    if (isPrivateFolder(usual) || makePrivateFolder(usual)) return usual
+    const substitute = join(stateDirectory, TEMPORARY_NAME)
+    ifThere(() => makeFolder(substitute, 0o700)) // A compile that cannot write there runs again without the file.
+    return substitute
+  }
 }
 
 /** Whether this user can create files in a directory. */

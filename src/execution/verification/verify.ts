@@ -18,7 +18,7 @@ import type { VerifiedBuilds } from './verified-builds.ts'
 import type { WrongResults } from './wrong-results.ts'
 
 export type VerifyingComponents = IdlePeersComponents &
-  Pick<ToolComponents, 'random' | 'temporaryFile'> & {
+  Pick<ToolComponents, 'temporaryFile'> & {
     readonly verified: VerifiedBuilds
     readonly wrongResults: WrongResults
     readonly ledger: Pick<SamplingLedger, 'suspect'>

@@ -41,13 +41,14 @@ export async function lookUpCommand(
   if (list === undefined) return false
   const periods = lists.length === 0 ? [] : periodsOf(list.inputs, query, clock.wallTime())
   const local = periods.filter((period) => cache.has(resultAt(looked, period, 0)))
-  // Others need not be asked for the first entries of a command whose list of inputs is here.
-  const isKnown = lists.length === 0 && cache.has(listAt(looked))
-  const sharing = lazy(() => (list.staysHere || isKnown ? undefined : sharingOf(components, call, list)) ?? NOT_SHARED)
+  const sharing = lazy(() => (list.staysHere ? undefined : sharingOf(components, call, list)) ?? NOT_SHARED)
   const states = statesOf(components, [listAt(looked)])
   const findList = () => findEntryAnywhere(components, listAt(looked), isList, sharing)
   const nextList = local.length === 0 ? findList() : undefined
-  if (lists.length === 0) await alongside(sharing, Promise.resolve(nextList).then(Boolean))
+  if (lists.length === 0) {
+    // Other machines need not be asked what they know about a command whose list of inputs is here.
+    await alongside(cache.has(listAt(looked)) ? () => NOT_SHARED : sharing, Promise.resolve(nextList).then(Boolean))
+  }
   const candidates = local.length === 0 ? periods : local
   const results = await Promise.all(candidates.map((period) => findResult(components, query, period, sharing)))
   const directories = components.directories.of(query, call)

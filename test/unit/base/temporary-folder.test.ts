@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync, statSync } from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -18,10 +18,24 @@ const skip = process.platform === 'win32' && 'each user has a temporary director
 test('no other user can enter the directory for files that compilers write, also after a cleanup', { skip }, (t) => {
   const state = mkdtempSync(join(tmpdir(), 'state-'))
   t.after(() => rmSync(state, { recursive: true }))
+  const privateTemporary = privateTemporaryFolder(state)
   for (const when of ['at first', 'after its removal']) {
-    const folder = privateTemporaryFolder(state)
-    assert.notEqual(folder, state)
+    const folder = privateTemporary()
+    assert.ok(!folder.startsWith(state), folder)
     assert.equal(statSync(folder).mode & 0o777, 0o700, when)
     rmSync(folder, { recursive: true })
   }
+})
+
+test('if others can write to the usual directory, a closed one in the state directory takes its place', {
+  skip,
+}, (t) => {
+  const state = mkdtempSync(join(tmpdir(), 'state-'))
+  t.after(() => rmSync(state, { recursive: true }))
+  const taken = join(state, 'taken')
+  mkdirSync(taken)
+  for (const open of [state, taken]) chmodSync(open, 0o777)
+  const folder = privateTemporaryFolder(state, join(taken, 'node'))()
+  assert.equal(folder, join(state, 'temporary'))
+  assert.equal(statSync(folder).mode & 0o777, 0o700)
 })

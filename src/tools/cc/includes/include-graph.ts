@@ -325,8 +325,7 @@ export class IncludeGraph {
   }
 
   #name(name: string): RelativeName {
-    const known = this.#names.getOrInsertComputed(name, () => ({ name, mark: -1 }))
-    return known
+    return this.#names.getOrInsertComputed(name, () => ({ name, mark: -1 }))
   }
 
   #lookup(folder: string, name: string, pass: number): FileEntry {
