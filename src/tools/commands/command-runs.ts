@@ -12,7 +12,14 @@ import { OutputFiles } from './output-files.ts'
 import { OutputSearch } from './output-search.ts'
 import { readListRecord, type Unobserved, unobservedName, writeUnobservedRecord } from './records.ts'
 import { type Refusal, readOutputs } from './run-outputs.ts'
-import { findRefusal, shareRefusal, UNOBSERVED_MS } from './shared-refusals.ts'
+import {
+  findNewInputs,
+  findRefusal,
+  type SharedRefusal,
+  shareNewInputs,
+  shareRefusal,
+  UNOBSERVED_MS,
+} from './shared-refusals.ts'
 import { type IdentifiedRun, storeRun, type Verdict } from './store-run.ts'
 
 /** After these, the next run is always observed again. */
@@ -38,17 +45,23 @@ export class CommandRuns {
 
   /** Writes the record that a lookup needs next. For a new command, it also follows what earlier nodes have learned. */
   lookUp(query: CommandQuery): Promise<boolean> {
+    const components = this.#components
     const { name } = query
-    return lookUpCommand(this.#components, query, async (sharing, hasList) => {
-      if (this.#lookedUp.has(name)) return
-      this.#lookedUp.set(name, true)
-      const refusal = await findRefusal(this.#components, name, sharing)
-      // With a list of inputs, it has been cacheable since.
-      if (refusal === undefined || (refusal.kind === 'unobserved' && (await hasList))) return
-      await writeUnobservedRecord(this.#components, name, {
-        ...refusal,
-        untilMs: this.#components.clock.wallTime() + PAUSE_MS,
-      })
+    const pause = async (refusal: SharedRefusal | undefined) => {
+      const untilMs = components.clock.wallTime() + PAUSE_MS
+      if (refusal !== undefined) await writeUnobservedRecord(components, name, { ...refusal, untilMs })
+    }
+    return lookUpCommand(components, query, {
+      atName: async (sharing, hasList) => {
+        if (this.#lookedUp.has(name)) return
+        this.#lookedUp.set(name, true)
+        const refusal = await findRefusal(components, name, sharing)
+        // With a list of inputs, it has been cacheable since.
+        if (refusal?.kind !== 'unobserved' || !(await hasList)) await pause(refusal)
+      },
+      afterMiss: async (sharing) => {
+        if (!components.records.has(unobservedName(name))) await pause(await findNewInputs(components, query, sharing))
+      },
     })
   }
 
@@ -132,7 +145,7 @@ export class CommandRuns {
     const { reason, cpuMs, isEarlier } = run
     this.#count(about, call, run)
     const hasNewInputs = reason === 'changing-inputs' || (reason === 'first-run' && about.lists.length > 0)
-    if (hasNewInputs) this.#waitForSameInputs(about, cpuMs)
+    if (hasNewInputs) this.#waitForSameInputs(about, call, cpuMs)
     else if (isEarlier) records.use('records', unobservedName(about.name))
     else if (HARMLESS.has(reason)) this.observeAgain(about, call.options.recache)
     else this.#refuse(about, call, run)
@@ -153,9 +166,10 @@ export class CommandRuns {
   }
 
   /** A lookup shows whether the inputs have changed once more, and costs far less than observing. */
-  #waitForSameInputs({ name, looked }: AboutCommand, cpuMs: number): void {
+  #waitForSameInputs(about: AboutCommand, call: Call, cpuMs: number): void {
     const run = { reason: 'changing-inputs', cause: '', cpuMs } as const
-    this.#leaveUntouched(name, UNOBSERVED_MS, { kind: 'paused', run, observedAt: looked })
+    this.#leaveUntouched(about.name, UNOBSERVED_MS, { kind: 'paused', run, observedAt: about.looked })
+    this.#share(shareNewInputs(this.#components, call, about, run))
   }
 
   #refuse({ name, lists }: AboutCommand, call: Call, run: ReportedRun): void {
@@ -166,8 +180,11 @@ export class CommandRuns {
     else if (refusals === REFUSALS_MAX) this.#leaveUntouched(name, PAUSE_MS, { kind: 'paused', run })
     this.#refusals.set(name, refusals % REFUSALS_MAX)
     if (mayPass && run.reason !== 'changed') return
-    const sharing = shareRefusal(this.#components, call, name, { kind: mayPass ? 'paused' : 'unobserved', run })
-    this.#components.cache.expectStore(sharing.catch(() => undefined)) // Other nodes then find out for themselves.
+    this.#share(shareRefusal(this.#components, call, name, { kind: mayPass ? 'paused' : 'unobserved', run }))
+  }
+
+  #share(storing: Promise<void>): void {
+    this.#components.cache.expectStore(storing.catch(() => undefined)) // Other nodes then find out for themselves.
   }
 
   #leaveUntouched(name: AboutCommand['name'], forMs: number, how: Omit<Unobserved, 'untilMs'>): void {

@@ -11,7 +11,7 @@ export type CommandComponents = LocalAnswerComponents &
   CommandRecordsComponents & {
     readonly cache: Pick<CompileCache, 'look' | 'has' | 'store' | 'offload' | 'overrule' | 'expectStore' | 'distrusted'>
     readonly localStore: Pick<Cache, 'results'> & { readonly rules: Pick<ResultRules, 'ruledAt'> }
-    readonly records: Pick<Cache['records'], 'use' | 'useResult'>
+    readonly records: Pick<Cache['records'], 'has' | 'use' | 'useResult'>
     readonly jobs: Pick<JobLog, 'commands' | 'expect'>
     readonly verified: Pick<VerifiedBuilds, 'add'>
     readonly launcherPath: string | undefined

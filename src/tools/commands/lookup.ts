@@ -28,11 +28,19 @@ export function periodsOf(inputs: readonly string[], { utcOffset }: CommandQuery
   return inputs.includes(MAY_HOLD_DATE) ? periodsAt(nowMs, offsetsOf(inputs, utcOffset, nowMs)) : [ALWAYS]
 }
 
-/** Writes the record for the key that a lookup has reached, and returns whether there is one. `alongside` runs with its first step. */
+/** What else is looked up for a command. `sharing` tells whom that may ask. */
+export interface SideLookups {
+  /** Runs beside the first step. */
+  atName(sharing: () => Sharing, hasList: Promise<boolean>): Promise<void>
+  /** Runs if the command's lists of inputs have led to no result. */
+  afterMiss(sharing: () => Sharing): Promise<void>
+}
+
+/** Writes the record for the key that a lookup has reached, and returns whether there is one. */
 export async function lookUpCommand(
   components: CommandComponents & { readonly directories: BuildDirectories },
   query: CommandQuery,
-  alongside: (sharing: () => Sharing, hasList: Promise<boolean>) => Promise<void>,
+  side: SideLookups,
 ): Promise<boolean> {
   const { cache, clock } = components
   const { looked, lists } = query
@@ -47,7 +55,7 @@ export async function lookUpCommand(
   const nextList = local.length === 0 ? findList() : undefined
   if (lists.length === 0) {
     // Other machines need not be asked what they know about a command whose list of inputs is here.
-    await alongside(cache.has(listAt(looked)) ? () => NOT_SHARED : sharing, Promise.resolve(nextList).then(Boolean))
+    await side.atName(cache.has(listAt(looked)) ? () => NOT_SHARED : sharing, Promise.resolve(nextList).then(Boolean))
   }
   const candidates = local.length === 0 ? periods : local
   const results = await Promise.all(candidates.map((period) => findResult(components, query, period, sharing)))
@@ -57,6 +65,7 @@ export async function lookUpCommand(
     if (await recordResult(components, looked, { ...found, inputs: list.inputs, sharing })) return true
   }
   const next = await (nextList ?? findList())
+  if (next === undefined && lists.length > 0) await side.afterMiss(sharing)
   return next !== undefined && writeListRecord(components, looked, states, next.entry)
 }
 

@@ -1,12 +1,14 @@
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import { fields, type Shaped, word } from '../../base/data/shape.ts'
+import type { ActionKey } from '../../cache/digest.ts'
 import type { Sharing } from '../../cache/sharing.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { CommandComponents } from './components.ts'
 import { sharingOf } from './destinations.ts'
 import { entryResult, refusalAt } from './entries.ts'
 import { findEntry, findEntryAnywhere } from './find-entry.ts'
-import { isReportedRun } from './messages.ts'
+import { type AboutCommand, isReportedRun, type ReportedRun } from './messages.ts'
+import { readListRecord } from './records.ts'
 
 // A node learns which commands are observed in vain, but a CI job has a new node each time. So that is kept in the cache too.
 
@@ -16,7 +18,7 @@ export const UNOBSERVED_MS = 7 * 24 * 3600 * 1000
 const isRefusal = fields({ kind: word('unobserved', 'paused'), run: isReportedRun })
 export type SharedRefusal = Shaped<typeof isRefusal>
 
-function keyOf({ clock }: CommandComponents, name: Sha256Hex, stage: 'once' | 'final'): ReturnType<typeof refusalAt> {
+function keyOf({ clock }: CommandComponents, name: Sha256Hex, stage: 'once' | 'final' | 'new-inputs'): ActionKey {
   return refusalAt(name, `${Math.floor(clock.wallTime() / UNOBSERVED_MS)} ${stage}`)
 }
 
@@ -33,9 +35,18 @@ export async function shareRefusal(
   const isFinal = kind === 'unobserved' || (await findEntry(components, once, isRefusal, sharing)) !== undefined
   const key = isFinal ? keyOf(components, name, 'final') : once
   // Its inputs may be private, so the cause stays here.
-  const entry: SharedRefusal = { kind, run: { reason: run.reason, cause: '', cpuMs: run.cpuMs } }
-  components.privacy.noteResults([key], { call })
-  await components.cache.store(key, entryResult(entry), run.cpuMs, undefined, sharing)
+  await store(components, call, key, { kind, run: { reason: run.reason, cause: '', cpuMs: run.cpuMs } }, sharing)
+}
+
+async function store(
+  { cache, privacy }: CommandComponents,
+  call: Call,
+  key: ActionKey,
+  entry: SharedRefusal,
+  sharing: Sharing,
+): Promise<void> {
+  privacy.noteResults([key], { call })
+  await cache.store(key, entryResult(entry), entry.run.cpuMs, undefined, sharing)
 }
 
 export async function findRefusal(
@@ -44,4 +55,32 @@ export async function findRefusal(
   sharing: () => Sharing,
 ): Promise<SharedRefusal | undefined> {
   return (await findEntryAnywhere(components, keyOf(components, name, 'final'), isRefusal, sharing))?.entry
+}
+
+/** Says that a lookup has ended at this key before. */
+const reachedAt = (looked: Sha256Hex) => refusalAt(looked, 'reached')
+
+/** Tells later nodes that a command's inputs were new, and where its lookup has ended. */
+export async function shareNewInputs(
+  components: CommandComponents,
+  call: Call,
+  { name, looked, lists }: AboutCommand,
+  run: ReportedRun,
+): Promise<void> {
+  const list = readListRecord(components, lists.at(-1))
+  const sharing = list === undefined || list.staysHere ? undefined : sharingOf(components, call, list)
+  if (sharing === undefined) return
+  for (const key of [keyOf(components, name, 'new-inputs'), reachedAt(looked)])
+    await store(components, call, key, { kind: 'paused', run }, sharing)
+}
+
+/** For a lookup that has found no result: the pause of a command whose inputs were new before, and are new again. */
+export async function findNewInputs(
+  components: CommandComponents,
+  { name, looked }: AboutCommand,
+  sharing: () => Sharing,
+): Promise<SharedRefusal | undefined> {
+  const find = (key: ActionKey) => findEntryAnywhere(components, key, isRefusal, sharing)
+  const paused = await find(keyOf(components, name, 'new-inputs'))
+  return paused && (await find(reachedAt(looked))) === undefined ? paused.entry : undefined
 }

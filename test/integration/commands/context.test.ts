@@ -122,20 +122,44 @@ test('the third CI job in a new container hits, with nothing but an archive', {
   }
 })
 
+/** Builds on a new node, which has only the archive of the job before. */
+async function runJob(project: CommandProject, archive: string, number: number, settings?: BuildSettings) {
+  const node = await startLoopbackNode(root, `${archive}-${number}`, { meshKey: '5a'.repeat(32) })
+  const hg = (...args: readonly string[]) =>
+    mustRun([join(BIN, 'hg'), 'cache', ...args, join(root, archive)], { env: node.env })
+  try {
+    if (number > 0) await hg('import')
+    project.node = node
+    const built = await project.ours(settings)
+    await hg('export', '--used')
+    return built
+  } finally {
+    await stopLoopbackNodes([node])
+  }
+}
+
 test('a CI job does not observe a command that an earlier job could not cache', { skip }, async () => {
   const project = new CommandProject(root, mesh, [{ name: 'parent', script: 'cat /proc/$PPID/comm' }])
-  const archive = join(root, 'archive-of-refusals')
-  for (const [at, parent] of ['run-command', 'make', 'make'].entries()) {
-    const node = await startLoopbackNode(root, `refusing-${at}`, { meshKey: '5a'.repeat(32) })
-    const hg = (...args: readonly string[]) => mustRun([join(BIN, 'hg'), 'cache', ...args, archive], { env: node.env })
-    try {
-      if (at > 0) await hg('import')
-      project.node = node
-      const { outcome, reasons } = await project.ours()
-      assert.deepEqual([outcome.stdout, reasons], [`${parent}\n`, ['outside-input']])
-      await hg('export', '--used')
-    } finally {
-      await stopLoopbackNodes([node])
-    }
+  for (const [number, parent] of ['run-command', 'make', 'make'].entries()) {
+    const { outcome, reasons } = await runJob(project, 'refusals', number)
+    assert.deepEqual([outcome.stdout, reasons], [`${parent}\n`, ['outside-input']])
+  }
+})
+
+test('a CI job observes a command with ever new inputs only once they have stayed the same', { skip }, async () => {
+  const project = new CommandProject(root, mesh, [{ name: 'copy', script: 'cat in > out' }])
+  const jobs = [
+    ['a', ['first-run']],
+    ['b', ['first-run']],
+    ['c', ['changing-inputs']],
+    ['d', ['changing-inputs']],
+    ['d', ['first-run']],
+    ['d', ['second-run']],
+    ['d', []],
+  ] as const
+  for (const [number, [input, reasons]] of jobs.entries()) {
+    const built = await runJob(project, 'new-inputs', number, { change: () => `echo ${input} > in` })
+    assert.deepEqual(built.reasons, reasons, `job ${number}`)
+    await waitForNextRun()
   }
 })
