@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { lruCache } from '../../base/collections/lru-cache.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Call } from '../../execution/calls/call.ts'
@@ -89,7 +90,9 @@ export class CommandRuns {
       const reported = { reason, cause, cpuMs: outcome.cpuMs }
       const looked = 'key' in run ? run.key : outcome.looked // Where the next lookup ends, if the inputs stay.
       this.noteRun({ ...outcome, looked }, call, reported)
-      if (verdict.isFutile) this.#leaveUntouched(outcome.name, PAUSE_MS, { kind: 'paused', run: reported })
+      const paused = { kind: 'paused', run: reported } as const
+      if (verdict.isFutile) this.#leaveUntouched(outcome.name, PAUSE_MS, paused)
+      if ('key' in run && isUselessElsewhere(run)) this.#share(shareRefusal(this.#components, call, outcome, paused))
       return { stored }
     }
     const failed = (error: unknown) => log.warn('a command could not be stored', { why: messageOf(error) })
@@ -118,7 +121,7 @@ export class CommandRuns {
     const asPrivate = isMadePrivate ? callOfCommand(components, { ...outcome, isPrivate: true }) : undefined
     if (asPrivate !== undefined) sharingOf(components, asPrivate, origins, written)
     const staysHere = identity.staysHere || inner.isPrivate
-    const isListKnown = listed?.inputs.length === identity.inputs.length
+    const isListKnown = isDeepStrictEqual(listed?.inputs, identity.inputs)
     return {
       ...run,
       ...identity,
@@ -172,7 +175,8 @@ export class CommandRuns {
     this.#share(shareNewInputs(this.#components, call, about, run))
   }
 
-  #refuse({ name, lists }: AboutCommand, call: Call, run: ReportedRun): void {
+  #refuse(about: AboutCommand, call: Call, run: ReportedRun): void {
+    const { name, lists } = about
     // With a list of inputs, it has been cacheable before. A generator may just have had nothing to do.
     const mayPass = run.reason !== 'differs' && (lists.length > 0 || PASSING.has(run.reason))
     const refusals = (this.#refusals.get(name) ?? 0) + 1
@@ -180,7 +184,7 @@ export class CommandRuns {
     else if (refusals === REFUSALS_MAX) this.#leaveUntouched(name, PAUSE_MS, { kind: 'paused', run })
     this.#refusals.set(name, refusals % REFUSALS_MAX)
     if (mayPass && run.reason !== 'changed') return
-    this.#share(shareRefusal(this.#components, call, name, { kind: mayPass ? 'paused' : 'unobserved', run }))
+    this.#share(shareRefusal(this.#components, call, about, { kind: mayPass ? 'paused' : 'unobserved', run }, mayPass))
   }
 
   #share(storing: Promise<void>): void {
@@ -191,4 +195,11 @@ export class CommandRuns {
     const { clock, cache } = this.#components
     cache.expectStore(writeUnobservedRecord(this.#components, name, { ...how, untilMs: clock.wallTime() + forMs }))
   }
+}
+
+/** Whether a CI job would observe the command for nothing, because a later one could not use this run. */
+function isUselessElsewhere({ key, outcome, isListKnown, sharing, staysHere, isMadePrivate }: IdentifiedRun): boolean {
+  if (staysHere || isMadePrivate) return false // Not even that may leave this machine.
+  const hasChangedSinceLookup = isListKnown && key !== outcome.looked
+  return hasChangedSinceLookup || sharing === undefined
 }

@@ -4,7 +4,7 @@ import type { ActionKey } from '../../cache/digest.ts'
 import type { Sharing } from '../../cache/sharing.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { CommandComponents } from './components.ts'
-import { sharingOf } from './destinations.ts'
+import { callOfCommand, sharingOf } from './destinations.ts'
 import { entryResult, refusalAt } from './entries.ts'
 import { findEntry, findEntryAnywhere } from './find-entry.ts'
 import { type AboutCommand, isReportedRun, type ReportedRun } from './messages.ts'
@@ -22,17 +22,22 @@ function keyOf({ clock }: CommandComponents, name: Sha256Hex, stage: 'once' | 'f
   return refusalAt(name, `${Math.floor(clock.wallTime() / UNOBSERVED_MS)} ${stage}`)
 }
 
-/** A pause counts from the second time on, because other commands may have interfered by chance. */
+/** With `mayBeChance`, it counts only from the second time on. */
 export async function shareRefusal(
   components: CommandComponents,
-  call: Call,
-  name: Sha256Hex,
+  ofRun: Call,
+  about: AboutCommand,
   { kind, run }: SharedRefusal,
+  mayBeChance = false,
 ): Promise<void> {
+  if (components.privacy.ofJob({ call: ofRun }) !== undefined) return
+  // The entry says nothing about the run's inputs, so it does not inherit their unknown origin.
+  const call = callOfCommand(components, about)
+  const { name } = about
   const sharing = sharingOf(components, call, { inputs: [] })
   if (sharing === undefined) return
   const once = keyOf(components, name, 'once')
-  const isFinal = kind === 'unobserved' || (await findEntry(components, once, isRefusal, sharing)) !== undefined
+  const isFinal = !mayBeChance || (await findEntry(components, once, isRefusal, sharing)) !== undefined
   const key = isFinal ? keyOf(components, name, 'final') : once
   // Its inputs may be private, so the cause stays here.
   await store(components, call, key, { kind, run: { reason: run.reason, cause: '', cpuMs: run.cpuMs } }, sharing)

@@ -163,3 +163,14 @@ test('a CI job observes a command with ever new inputs only once they have staye
     await waitForNextRun()
   }
 })
+
+test('a CI job does not observe a command whose result could not leave an earlier job', { skip }, async () => {
+  const project = new CommandProject(root, mesh, [
+    { name: 'not cacheable', script: 'cat /proc/loadavg > /dev/null; echo x > out; echo $PPID' },
+    { name: 'reads its output', script: 'cat ../rule0/out > out; echo $PPID' },
+  ])
+  const parentsIn = async (number: number) =>
+    new Set((await runJob(project, 'unknown-origin', number)).outcome.stdout.match(/\d+/g)).size
+  assert.equal(await parentsIn(0), 2, 'each observed command has a parent of its own')
+  assert.equal(await parentsIn(1), 1, 'make is the parent of both')
+})
