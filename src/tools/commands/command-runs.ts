@@ -89,7 +89,7 @@ export class CommandRuns {
       const { reason, cause = '', stored } = verdict
       const reported = { reason, cause, cpuMs: outcome.cpuMs }
       const looked = 'key' in run ? run.key : outcome.looked // Where the next lookup ends, if the inputs stay.
-      this.noteRun({ ...outcome, looked }, call, reported)
+      this.noteRun({ ...outcome, looked }, call, reported, 'key' in run && run.sharing === undefined)
       const paused = { kind: 'paused', run: reported } as const
       if (verdict.isFutile) this.#leaveUntouched(outcome.name, PAUSE_MS, paused)
       if ('key' in run && isUselessElsewhere(run)) this.#share(shareRefusal(this.#components, call, outcome, paused))
@@ -142,13 +142,13 @@ export class CommandRuns {
       this.#leaveUntouched(outcome.name, UNOBSERVED_MS, { kind: 'quick', run })
   }
 
-  /** Counts a command that has run, and stops observing it if that is in vain. */
-  noteRun(about: AboutCommand, call: Call, run: ReportedRun): void {
+  /** Counts a command that has run, and stops observing it if that is in vain. With `staysHere`, its key is not shared. */
+  noteRun(about: AboutCommand, call: Call, run: ReportedRun, staysHere = false): void {
     const { records } = this.#components
     const { reason, cpuMs, isEarlier } = run
     this.#count(about, call, run)
     const hasNewInputs = reason === 'changing-inputs' || (reason === 'first-run' && about.lists.length > 0)
-    if (hasNewInputs) this.#waitForSameInputs(about, call, cpuMs)
+    if (hasNewInputs) this.#waitForSameInputs(about, call, cpuMs, staysHere)
     else if (isEarlier) records.use('records', unobservedName(about.name))
     else if (HARMLESS.has(reason)) this.observeAgain(about, call.options.recache)
     else this.#refuse(about, call, run)
@@ -169,10 +169,10 @@ export class CommandRuns {
   }
 
   /** A lookup shows whether the inputs have changed once more, and costs far less than observing. */
-  #waitForSameInputs(about: AboutCommand, call: Call, cpuMs: number): void {
+  #waitForSameInputs(about: AboutCommand, call: Call, cpuMs: number, staysHere: boolean): void {
     const run = { reason: 'changing-inputs', cause: '', cpuMs } as const
     this.#leaveUntouched(about.name, UNOBSERVED_MS, { kind: 'paused', run, observedAt: about.looked })
-    this.#share(shareNewInputs(this.#components, call, about, run))
+    if (!staysHere) this.#share(shareNewInputs(this.#components, call, about, run))
   }
 
   #refuse(about: AboutCommand, call: Call, run: ReportedRun): void {
