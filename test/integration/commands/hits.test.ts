@@ -75,10 +75,21 @@ for (const [tool, rules] of [
     const project = new CommandProject(root, mesh, rules)
     assert.deepEqual(new Set((await project.expect(0, { tool })).reasons), new Set(['first-run']))
     await waitForNextRun()
-    assert.deepEqual(new Set((await project.ours({ tool })).reasons), new Set(['second-run']))
+    const { reasons, commands } = await project.ours({ tool })
+    assert.deepEqual(new Set(reasons), new Set(['second-run']), JSON.stringify(commands.uncached))
     await project.expect(rules.length, { tool })
   })
 }
+
+test('the files that malloc reads only when threads compete do not change a key', { skip }, async () => {
+  const files = '/sys/devices/system/cpu/online /proc/sys/vm/overcommit_memory'
+  const toss = `od -An -N1 -tu1 /dev/urandom`
+  const script = `nproc > out; if [ $(${toss}) -lt 128 ]; then ${files.replaceAll(/\S+/g, ': < $&;')} fi`
+  const rules = Array.from({ length: 12 }, (_, at) => ({ name: `toss ${at}`, script }))
+  const project = new CommandProject(root, mesh, rules)
+  await project.warm()
+  await project.expect(rules.length)
+})
 
 const SOURCE = `mkdir first second; echo '#define N 1' > second/n.h; printf '#include "n.h"\\nint n = N;\\n' > a.c`
 const COMPILE = 'gcc -Ifirst -Isecond -MD -c a.c; mv a.d a.deps'
