@@ -174,3 +174,16 @@ test('a CI job does not observe a command whose result could not leave an earlie
   assert.equal(await parentsIn(0), 2, 'each observed command has a parent of its own')
   assert.equal(await parentsIn(1), 1, 'make is the parent of both')
 })
+
+test('a CI job learns nothing of the inputs of a run that has read a secret', { skip }, async () => {
+  const project = new CommandProject(root, mesh, [{ name: 'copy', script: 'sh in > out' }])
+  const run = (number: number, script: string) =>
+    runJob(project, 'secret-inputs', number, {
+      change: () => `echo '${script}' > in`,
+      env: { API_TOKEN: 'abcdefghijkl' },
+    })
+  await run(0, 'echo a')
+  await run(1, 'test -n "$API_TOKEN"')
+  // Had the job before told of its new inputs, this one would not observe the command.
+  assert.deepEqual((await run(2, 'echo c')).reasons, ['first-run'])
+})
