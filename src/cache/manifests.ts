@@ -7,6 +7,7 @@ import { decodeAs } from '../protocols/cbor.ts'
 import type { CompileCache } from './compile-cache.ts'
 import type { CompileResult } from './compile-result.ts'
 import type { ActionKey } from './digest.ts'
+import type { Lookup } from './lookup.ts'
 import { SavedMap } from './saved-map.ts'
 import type { Sharing } from './sharing.ts'
 
@@ -43,6 +44,22 @@ export interface Manifests {
   /** Whether the last few lookups on other machines have missed. */
   readonly expectsMiss: boolean
   find(manifest: Omit<Manifest, 'bytes'> & { readonly isLocal: boolean }): Promise<Uint8Array | undefined>
+}
+
+/** A manifest that goes under the first of these keys that is free. With only one key, an earlier manifest stays. */
+export interface SecondKeyManifest extends Omit<Manifest, 'key'> {
+  readonly keys: readonly ActionKey[]
+}
+
+/** Keys that stay the same when an action's inputs change without effect. Each leads to a result through a manifest. */
+export interface SecondKeys {
+  /** Whether `manifests` has all keys. Others take a run of a program. */
+  readonly isComplete: boolean
+  /** Where an equal result may be, in order. `hasPeers`: whether another machine could run the action instead. */
+  lookups(manifests: Manifests, hasPeers: boolean): AsyncIterable<Lookup>
+  complete(): Promise<void>
+  /** For the action's own result. */
+  manifests(result: CompileResult): readonly SecondKeyManifest[]
 }
 
 export const RECENT_MANIFESTS_FILE = 'cache-layouts.cbor'

@@ -26,6 +26,7 @@ export class PreviousActions {
   readonly #actions = lruCache<string, Remembered>(ACTIONS_KNOWN_MAX)
   readonly #byContent = lruCache<string, Remembered>(ACTIONS_KNOWN_MAX)
   readonly #foundElsewhere = lruCache<string, true>(ACTIONS_KNOWN_MAX)
+  readonly #secondKeyHits = lruCache<string, true>(ACTIONS_KNOWN_MAX)
   readonly #samples = lruCache<string, number>(BUILDS_MAX)
 
   /** Notes that a lookup for the step, perhaps a guess's, found a result that contains another directory's path. */
@@ -44,6 +45,19 @@ export class PreviousActions {
     const isCopy = similar !== undefined && isCopyElsewhere(similar, action)
     const advice = step.advice?.(wasFound ? 'result' : isCopy ? 'files' : 'nothing')
     return { ...(wasFound || (isCopy && advice) ? { code: 'other-directory' } : reason), ...(advice && { advice }) }
+  }
+
+  /** Notes that a lookup, perhaps a guess's, has found the result for this key through a second key. */
+  noteSecondKeyHit(key: string): void {
+    this.#secondKeyHits.set(key, true)
+  }
+
+  /** Records a hit as the step's latest action. If a second key has led to it, returns what has changed without effect. */
+  explainHit(step: BuildStep, key: string, action: ActionFacts): MissReason | undefined {
+    const isSecond = this.#secondKeyHits.delete(key)
+    const change = isSecond ? missReason(factsOf(this.#actions.get(nameOf(step))), action) : undefined
+    this.remember(step, action)
+    return change
   }
 
   /** Whether to ask the mesh if a colleague has compiled the same files. */

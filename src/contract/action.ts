@@ -5,7 +5,7 @@ import type { Moment } from '../cache/cacheable.ts'
 import type { CompileResult } from '../cache/compile-result.ts'
 import type { ActionKey } from '../cache/digest.ts'
 import type { Lookup } from '../cache/lookup.ts'
-import type { Manifest, Manifests, RecentManifests } from '../cache/manifests.ts'
+import type { Manifest, Manifests, RecentManifests, SecondKeys } from '../cache/manifests.ts'
 import type { ActionFacts, MissReason } from '../cache/miss-reason.ts'
 import type { BuildStep } from '../cache/previous-actions.ts'
 import type { Uncached } from '../cache/uncached.ts'
@@ -58,6 +58,8 @@ export interface ActionIdentity extends Lookup {
   readonly description: ActionFacts
   /** Where to look, in order; by default, under its own key. Each lookup is computed only when those before it have missed. */
   readonly lookups?: (manifests: Manifests) => AsyncIterable<Lookup>
+  /** Tried after all of those have missed. */
+  readonly secondKeys?: () => SecondKeys | undefined
   /** Takes this one's place if its key leaves out a directory, and has a result that cannot move. */
   readonly inDirectory?: (() => ActionIdentity) | undefined
   /** Where a failure is stored, if that is a result too. It stays on this machine. */

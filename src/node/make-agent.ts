@@ -21,6 +21,7 @@ import { environmentOf } from '../execution/calls/call.ts'
 import type { JobLog } from '../execution/calls/job-log.ts'
 import type { Privacy } from '../execution/privacy/privacy.ts'
 import { createRemoteCompile } from '../execution/remote/remote-compile.ts'
+import { IdleKeys } from '../execution/serving/idle-keys.ts'
 import { InnerCalls } from '../execution/serving/inner-calls.ts'
 import { LookupThrottle } from '../execution/serving/lookup-throttle.ts'
 import { PeerFailures } from '../execution/serving/peer-failures.ts'
@@ -119,7 +120,9 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const tools = createClients(client)
   const planning = { ...client, toolFor: tools.toolFor, treeRefused: tools.treeRefused }
   const verification = startVerification(basics, parts, planning)
-  const components = { ...planning, checks: verification }
+  const idleKeys = new IdleKeys({ ...planning, runInBackground: parts.runInBackground })
+  stops.add(() => idleKeys.stop())
+  const components = { ...planning, checks: verification, idleKeys }
   const ahead = startAhead(basics, {
     client: components,
     loadInterest: parts.loadInterest,

@@ -33,6 +33,8 @@ export const isJobStatus = fields({
   compatible: added(text),
   /** Set for a cache hit that was compiled when a file was saved. */
   onSave: added(flag),
+  /** Set for a cache hit whose inputs had changed without effect. It names the change as `miss` does. */
+  noEffect: added(text),
   /** Set if it began before the build asked for it. */
   startedEarly: added(flag),
   reason: nullable(text),
@@ -77,6 +79,8 @@ export const isStats = fields({
   compiles: number,
   remote: number,
   cached: number,
+  /** The part of `cached` whose inputs had changed without effect. Absent if there were none. */
+  noEffect: added(number),
   /** The part of `cached` that launchers have served by themselves. Absent if there were none. */
   repeated: added(number),
   /** The hits that went through the node instead, by their reason. Absent if there were none. */
@@ -141,6 +145,7 @@ export function jobStatus({
     ...(producer && { producer: producer.name, producerId: producer.id }),
     ...(place.at !== 'local' && place.compatible !== undefined && { compatible: place.compatible }),
     ...(place.at === 'cache' && place.onSave && { onSave: true }),
+    ...(place.at === 'cache' && place.noEffect && { noEffect: missText(place.noEffect) }),
     ...(phases.callMs !== undefined && { startedEarly: true }),
     reason: place.at === 'local' ? place.reason : null,
     ...(place.at === 'local' && place.cause !== undefined && causeFields(place.cause)),
@@ -163,6 +168,7 @@ export function stats(
     compiles,
     remote,
     cached,
+    ...(more.noEffect && { noEffect: more.noEffect }),
     ...(more.repeated && { repeated: more.repeated }),
     ...(more.notRepeated && { notRepeated: Object.fromEntries(more.notRepeated) }),
     ...(links > 0 && { links, linksCached }),

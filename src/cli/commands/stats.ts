@@ -57,6 +57,7 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
     ...(links === 0 ? [] : [total('links', links), ['  cached', String(linksCached)]]),
     total('from the cache', withShare(cached, cached + missed)),
     ...parts(byCache, (name) => (name === 'local' ? 'of this machine' : `of ${name}`)),
+    ...(stats.noEffect ? [total('hits after a change without effect', stats.noEffect)] : []),
     ...(sum(notRepeated) === 0 ? [] : [total('hits through the node', sum(notRepeated))]),
     ...parts(notRepeated, (code) => NOT_REPEATED[code] ?? code),
     total('not in the cache', missed),

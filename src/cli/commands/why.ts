@@ -9,7 +9,7 @@ import type { SharingAdvice } from '../../cache/miss-reason.ts'
 import type { SentGuess } from '../../execution/privacy/source-records.ts'
 import { isBuildStatus } from '../../status/history/builds.ts'
 import { isLastCall, type LastCall } from '../../status/job-listing.ts'
-import { REMOTE_EXPLANATION, reasonsOfJob } from '../../status/reasons.ts'
+import { describeMiss, REMOTE_EXPLANATION, reasonsOfJob } from '../../status/reasons.ts'
 import { type Command, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
@@ -98,6 +98,9 @@ export function whyText(job: LastCall, now: number, paint: Paint = PLAIN): strin
       producer === undefined ? 'unknown, because an earlier version stored or relayed it' : printable(producer)
     const lines = [
       `${file} was not ${made}: ${from} had the result (${when}).`,
+      ...(job.noEffect === undefined
+        ? []
+        : [`${paint.strong('No effect:')} ${printable(harmlessChange(job.noEffect))}.`]),
       `${paint.strong('Produced by:')} ${madeBy}.`,
       ...unlisted,
     ]
@@ -115,6 +118,12 @@ export function whyText(job: LastCall, now: number, paint: Paint = PLAIN): strin
     ...explained('Why not shared between directories:', sharing && qualified(sharing, job)),
   ]
   return `${lines.join('\n')}\n${compiler}`
+}
+
+/** `change` is the reason that a miss would have had. */
+function harmlessChange(change: string): string {
+  const described = /^(?:source|header|arguments)-changed/.test(change) ? describeMiss(change)?.why : undefined
+  return `${described ?? 'its files or options differ from those of an earlier compile'}, but the result is the same`
 }
 
 /** Someone who has never built these files elsewhere need not learn about prefix maps. */

@@ -15,10 +15,21 @@ import type { FilesRead } from './files-read.ts'
 /** Where a call's result came from. */
 export type JobPlace =
   | ({ readonly at: 'peer'; readonly peer: PeerId; readonly name: string; readonly way: 'tree' | 'text' } & MadeBy)
-  /** A cache hit on this node ('local') or on the named peer, and who compiled it if that is known. `onSave` if it was compiled ahead. */
-  | ({ readonly at: 'cache'; readonly name: string; readonly producer?: Producer; readonly onSave?: boolean } & MadeBy)
+  | (CachePlace & MadeBy)
   /** `cause` is the option or the environment variable behind the reason. */
   | { readonly at: 'local'; readonly reason: LocalReason; readonly cause?: string }
+
+/** A cache hit on this node ('local') or on the named peer. */
+interface CachePlace {
+  readonly at: 'cache'
+  readonly name: string
+  /** Who compiled it, if that is known. */
+  readonly producer?: Producer
+  /** Set if it was compiled ahead. */
+  readonly onSave?: boolean
+  /** Set if a second key has led to it: what has changed without effect. */
+  readonly noEffect?: MissReason
+}
 
 export interface MadeBy {
   /** The version of the compatible compiler that made the object, if it was not an identical one. */
@@ -167,6 +178,8 @@ export interface JobTotals {
   needsOptIn?: boolean
   /** For the last compile that missed because of its directories, if that can be helped. */
   sharing?: SharingAdvice
+  /** The part of `cached` whose inputs had changed without effect. */
+  noEffect?: number
   /** The part of `cached` that launchers have served by themselves. */
   repeated?: number
   /** The hits that went through the node, by their reason. */
@@ -351,6 +364,7 @@ function count(
     if (probe) totals.probesCached += 1
     if (link) totals.linksCached += 1
     if (ahead) totals.ahead += 1
+    if (place.noEffect) totals.noEffect = (totals.noEffect ?? 0) + 1
     if (repeated) totals.repeated = (totals.repeated ?? 0) + 1
     if (more.notRepeated) {
       totals.notRepeated ??= new Map()

@@ -19,6 +19,7 @@ import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import type { NamedPathsOf } from '../calls/named-paths.ts'
 import type { Privacy } from '../privacy/privacy.ts'
 import type { RemoteCompile } from '../remote/remote-compile.ts'
+import type { StoredCall } from './idle-keys.ts'
 import type { InnerCalls } from './inner-calls.ts'
 import type { JobDestinations } from './job-destinations.ts'
 import type { LookupThrottle } from './lookup-throttle.ts'
@@ -45,8 +46,12 @@ export interface ServingComponents {
   /** Which results the cache refuses. */
   readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
   readonly recentManifests?: RecentManifests
+  readonly idleKeys?: { add(stored: StoredCall): void }
   /** Explains cache misses. */
-  readonly previousActions: Pick<PreviousActions, 'remember' | 'explainMiss' | 'noteFoundElsewhere' | 'isSampled'>
+  readonly previousActions: Pick<
+    PreviousActions,
+    'remember' | 'explainMiss' | 'noteFoundElsewhere' | 'isSampled' | 'noteSecondKeyHit' | 'explainHit'
+  >
   /** Whether it pays to ask a replica for a compile's result before asking it to compile. */
   readonly compileLookups: LookupThrottle
 
@@ -59,7 +64,7 @@ export interface ServingComponents {
   readonly compileOn: RemoteCompile
   readonly treeRefused: (peer: PeerId, toolchain: ToolchainId) => void
   readonly reputation: { succeeded(peer: PeerId): void; failed(peer: PeerId): void; busy(peer: PeerId): void }
-  readonly peerFailures?: Pick<PeerFailures, 'watch'> | undefined
+  readonly peerFailures?: Pick<PeerFailures, 'watch' | 'isKnownToFail'> | undefined
   readonly refusals?: PeerRefusals | undefined
   readonly nameOf: (peer: PeerId) => string
   /** A worker, as the producer of what it compiles. */

@@ -21,6 +21,8 @@ export interface Hit {
   readonly from: PeerId | undefined
   /** The alternative that made it, if any. */
   readonly alternative?: Alternative | undefined
+  /** Set if a second key has led to it. Others wait for the action until this is called. */
+  readonly endClaim?: (() => void) | undefined
 }
 
 export interface Miss {
@@ -44,7 +46,7 @@ export async function findResult(
   to: JobDestinations,
   identity: ActionIdentity,
   signal: AbortSignal,
-  options: Omit<LookupOptions, 'sharing'> & { readonly isBackground?: boolean },
+  options: Omit<LookupOptions, 'sharing'> & { readonly isBackground?: boolean; readonly triesSecondKeys?: boolean },
 ): Promise<Hit | Miss | BoundToDirectory> {
   const { cache, cacheRules, previousActions, compileLookups } = components
   const { lookup: scope, sharing: destinations } = to
@@ -66,10 +68,12 @@ export async function findResult(
   const own = identity.lookups?.(manifests) ?? [identity]
   let end: Miss['end'] | undefined
   let reason: MissReason | undefined
-  let isMiss = false
+  let keepsClaim = false
+  const hasPeers = to.whyPrivate === undefined && job.policy.where !== 'local' && !job.policy.cache?.isUnshared
+  const second = () => (options.triesSecondKeys && identity.secondKeys?.()?.lookups(manifests, hasPeers)) || []
   try {
-    for await (const lookup of withAlternatives(asksOwnLast ? withKeyLast(own, identity.key) : own, to)) {
-      const { key, names, exitCode = 0, alternative } = lookup
+    for await (const lookup of allLookups(asksOwnLast ? withKeyLast(own, identity.key) : own, second, to)) {
+      const { key, names, exitCode = 0, alternative, isSecond = false } = lookup
       const isOwn = key === identity.key
       // Another key may still have the result that was overruled.
       if (!isOwn && !alternative && exitCode === 0 && cacheRules.isOverruled(identity.key)) continue
@@ -85,20 +89,23 @@ export async function findResult(
       const stderr =
         exitCode === 0 ? result && diagnosticsIn(result, formatName(job.steps.reader.format)) : result?.stderr
       if (result && stderr) {
-        if (claims && found.from !== undefined) compileLookups.expectsOtherKey = !isOwn && !alternative
-        return { kind: 'hit', result: { ...result, stderr }, exitCode, from: found.from, alternative }
+        if (claims && found.from !== undefined) compileLookups.expectsOtherKey = !isOwn && !alternative && !isSecond
+        keepsClaim = isSecond
+        const endClaim = isSecond ? () => end?.() : undefined
+        return { kind: 'hit', result: { ...result, stderr }, exitCode, from: found.from, alternative, endClaim }
       }
       found.result.stored?.release()
+      if (isSecond) continue
       if (result) reason = { code: 'other-words' }
       else if (identity.step) previousActions.noteFoundElsewhere(identity.step)
       if (!result && isOwn && identity.inDirectory)
         return { kind: 'bound-to-directory', identity: { ...identity.inDirectory(), step: identity.step } }
     }
-    isMiss = true
+    keepsClaim = true
     if (claims) compileLookups.expectsOtherKey = false
     return { kind: 'miss', reason, end: () => end?.() }
   } finally {
-    if (!isMiss) end?.()
+    if (!keepsClaim) end?.()
   }
 }
 
@@ -113,12 +120,14 @@ async function* withKeyLast(lookups: Lookups, key: ActionKey): AsyncIterable<Loo
   yield* last
 }
 
-/** The action's own lookups, and then those of its alternatives, first on this machine. */
-async function* withAlternatives(
+/** The action's own lookups, those by its second keys, and then those of its alternatives, first on this machine. */
+async function* allLookups(
   own: Lookups,
+  second: () => Lookups,
   { alternatives = [] }: JobDestinations,
-): AsyncIterable<Lookup & Pick<Hit, 'alternative'>> {
+): AsyncIterable<Lookup & Pick<Hit, 'alternative'> & { readonly isSecond?: boolean }> {
   yield* own
+  for await (const lookup of second()) yield { ...lookup, isSecond: true }
   for (const isLocal of [true, false])
     for (const alternative of alternatives)
       if (alternative.lookup) yield { ...alternative.lookup, isLocal, alternative }

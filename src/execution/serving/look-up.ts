@@ -1,3 +1,4 @@
+import { messageOf } from '../../base/errors.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { WITH_REPLICAS } from '../../cache/sharing.ts'
 import type { Action, ActionIdentity, Job, OutputMemory, Result } from '../../contract/action.ts'
@@ -8,6 +9,7 @@ import type { ServingComponents } from './components.ts'
 import { beginExplanation, type Explanation } from './explain-miss.ts'
 import { findResult, type Hit, type Miss } from './find-result.ts'
 import { actionFor, type Placing, placementOf } from './placement.ts'
+import { store } from './store.ts'
 
 /** What a lookup has found, and what the job holds from then until its result is stored. */
 export interface Search extends Placing {
@@ -62,10 +64,12 @@ export async function lookUp(
     lease = leaseAtReplica(components, job, { to, among, action }, replica)
     return lease !== undefined
   }
+  const mayStore = steps.caching !== undefined && policy.cache.store !== 'never'
+  const options = { where, spares, triesSecondKeys: mayStore } as const
   const begun = clock.now()
   let found: Awaited<ReturnType<typeof findResult>> | undefined
   try {
-    found = isLookedUp ? MISSED_BY_GUESS : await findResult(components, job, to, identity, signal, { where, spares })
+    found = isLookedUp ? MISSED_BY_GUESS : await findResult(components, job, to, identity, signal, options)
   } finally {
     if (found?.kind !== 'miss') lease?.release()
   }
@@ -74,8 +78,11 @@ export async function lookUp(
     const { root: _, ...command } = action.command
     return lookUp(components, job, init, signal, { ...action, command, identity: found.identity })
   }
-  if (found.kind === 'hit')
-    return searchOf(components, { to, among, action, key, hit: noteHit(components, job, identity, found) })
+  if (found.kind === 'hit') {
+    const hit = noteHit(components, job, identity, found)
+    if (found.endClaim !== undefined) storeUnderFirstKey(components, job, { to, action }, hit, found.endClaim)
+    return searchOf(components, { to, among, action, key, hit })
+  }
 
   if (where === 'here' && !isLookedUp) void askMeanwhile(components, job, init, identity, signal)
   const explanation = beginExplanation(components, job, to, identity, found.reason)
@@ -83,7 +90,7 @@ export async function lookUp(
   // A worker that is a replica of the key stores the result itself, and on `lease` also looks for it first.
   const asksReplica = to.lookup === 'exclusive' && identity.isKnownToWorkers
   const command = asksReplica ? ({ ...action.command, cache: lease ? 'find' : 'keep' } as const) : action.command
-  const newResult = steps.caching && policy.cache.store !== 'never' ? 'stored' : undefined
+  const newResult = mayStore ? 'stored' : undefined
   const missed = {
     to,
     among,
@@ -118,20 +125,35 @@ function searchOf(
 function noteHit(
   { previousActions, compileLookups, nameOf }: ServingComponents,
   { policy, steps }: Job,
-  { step, description }: ActionIdentity,
-  { result, exitCode, from, alternative }: Hit,
+  { key, step, description }: ActionIdentity,
+  { result, exitCode, from, alternative, endClaim }: Hit,
 ): Result {
-  if (step !== undefined && policy.priority === 'build') {
-    previousActions.remember(step, description)
-    if (from !== undefined) compileLookups.note(true)
-  }
+  if (endClaim !== undefined) previousActions.noteSecondKeyHit(key)
+  const isOfBuild = step !== undefined && policy.priority === 'build'
+  const noEffect = isOfBuild ? previousActions.explainHit(step, key, description) : undefined
+  if (isOfBuild && from !== undefined) compileLookups.note(true)
   const name = from === undefined ? 'local' : nameOf(from)
   const { producer } = result
   return {
     kind: 'result',
-    place: { at: 'cache', name, ...(producer && { producer }), ...alternative?.madeBy },
+    place: { at: 'cache', name, ...(producer && { producer }), ...(noEffect && { noEffect }), ...alternative?.madeBy },
     produced: { result, exitCode, format: steps.reader.format, readFrom: undefined },
   }
+}
+
+/** Stores what a second key has led to, so that the next call is an ordinary hit. */
+function storeUnderFirstKey(
+  components: ServingComponents,
+  job: Job,
+  search: Pick<Search, 'action' | 'to'>,
+  { produced, place }: Result,
+  endClaim: () => void,
+): void {
+  const { diagnostics: _, ...result } = produced.result
+  const storing = store(components, job, search, { ...produced, result }, place)
+    .catch((error: unknown) => components.log.warn('a result could not be stored', { why: messageOf(error) }))
+    .finally(endClaim)
+  components.cache.expectStore?.(storing, search.action.identity?.key)
 }
 
 /** A hit comes too late for this job, but makes the next ones wait for the mesh again. */

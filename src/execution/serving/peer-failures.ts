@@ -5,6 +5,7 @@ import { statStamp } from '../../base/files/file-stamp.ts'
 import type { SyncFiles } from '../../base/files/sync-files.ts'
 import type { Logger } from '../../base/log.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
+import type { ActionKey } from '../../cache/digest.ts'
 import type { Declined, Job } from '../../contract/action.ts'
 import type { NamedPathsOf } from '../calls/named-paths.ts'
 import type { RemoteResult } from '../remote/remote-result.ts'
@@ -32,10 +33,17 @@ const MESSAGE_MAX_LENGTH = 300
 /** How much of a peer's diagnostics is searched for the first error. */
 const SEARCHED_MAX_BYTES = 64 * 1024
 
-/** Remembers the compiles that failed on a peer and then succeeded locally. The build hides each of these bugs. */
+/** The sources that one failed build has errors in. */
+const REJECTED_MAX = 1_000
+
+/**
+ * Remembers the compiles that failed on a peer. If one then succeeded locally, the build has hidden a bug. If it failed here
+ * too, no peer gets it again.
+ */
 export class PeerFailures {
   readonly #components: PeerFailuresComponents
   readonly #failures = lruCache<string, PeerFailure>(PEER_FAILURES_MAX)
+  readonly #rejected = lruCache<ActionKey, true>(REJECTED_MAX)
 
   constructor(components: PeerFailuresComponents) {
     this.#components = components
@@ -46,6 +54,13 @@ export class PeerFailures {
     return [...this.#failures.values()].reverse()
   }
 
+  /** Whether exactly this compile has failed both on a peer and here, and may run here again. */
+  isKnownToFail({ action, call, policy }: Job): boolean {
+    const { fallback, peer, cache } = call.options
+    const mayStay = policy.where === 'any' && fallback && cache && peer === undefined
+    return mayStay && action.identity !== undefined && this.#rejected.has(action.identity.key)
+  }
+
   /**
    * Call this before the local compile of a job, and the result after it. That tells whether the compile has succeeded
    * where a peer's had not. The launcher becomes the compiler, so its exit code is unknown; but only a compiler that
@@ -53,14 +68,18 @@ export class PeerFailures {
    */
   watch(job: Job, declined: Pick<Declined, 'reason' | 'answer' | 'from' | 'alternative'>): (() => boolean) | undefined {
     const { reason, answer, from, alternative } = declined
-    if (answer === undefined || from === undefined || (reason !== 'remote-failed' && !alternative)) return undefined
+    if (reason !== 'remote-failed' && (answer === undefined || !alternative)) return undefined
+    const key = job.action.identity?.key
     const before = this.#outputState(job)
     return () => {
       const after = this.#outputState(job)
-      if (after === undefined || after === before) return false
+      const hasFailed = after === undefined || after === before
+      if (key !== undefined && hasFailed) this.#rejected.set(key, true)
+      if (hasFailed) return false
+      if (key !== undefined) this.#rejected.delete(key)
       // Another build of a compiler may reject what the local one accepts.
       if (alternative) job.steps.remote?.blame?.(alternative)
-      else this.#note(job, from, answer)
+      else if (from !== undefined && answer !== undefined) this.#note(job, from, answer)
       return true
     }
   }

@@ -34,6 +34,10 @@ export async function runOnPeers(
   }
   const mustStay = job.policy.where === 'local' || search.to.whyPrivate !== undefined
   if (mustStay && lease === undefined) return { kind: 'declined', reason: search.to.whyPrivate ?? 'internal' }
+  if (lease === undefined && components.peerFailures?.isKnownToFail(job)) {
+    search.lease?.release()
+    return { kind: 'declined', reason: 'remote-failed' }
+  }
   const outcome = await tryPeers(components, job, search, lease && joined, signal)
   if (outcome.kind === 'result') await components.checks?.sample(job, outcome)
   return outcome

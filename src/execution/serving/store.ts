@@ -19,6 +19,7 @@ import type { PeerId } from '../../protocols/mesh.ts'
 import type { JobPlace } from '../calls/job-log.ts'
 import type { ServingComponents } from './components.ts'
 import type { Search } from './look-up.ts'
+import { storeSecondKeys } from './second-keys.ts'
 
 /** A result, with what is known about storing it. */
 export interface Checked {
@@ -112,12 +113,13 @@ function storedFailure(
 
 /** Puts a checked result into the cache. Resolves to a reason if it is not there afterwards. */
 export async function store(
-  { cache, cacheRules, privacy }: ServingComponents,
+  components: ServingComponents,
   job: Job,
-  { action, to, newResult }: Search,
+  { action, to, newResult }: Pick<Search, 'action' | 'to' | 'newResult'>,
   produced: Produced,
   place: JobPlace,
 ): Promise<Uncached | undefined> {
+  const { cache, cacheRules, privacy, idleKeys } = components
   const { format, replica, alternative, identity: own = action.identity } = produced
   const { costMs = 0, replaces = false } = produced.result
   const failure = produced.exitCode === 0 ? undefined : storedFailure(action.identity, produced)
@@ -146,6 +148,10 @@ export async function store(
     if (replaces) cacheRules.overrule(manifest.key, leading, isPrivate ? NOT_SHARED : to.sharing)
     await put(manifest.key, { ...leading, replaces }, 0)
   }
+  const secondKeys = alternative ? undefined : own?.secondKeys?.()
+  if (secondKeys !== undefined) await storeSecondKeys(components, job, to, secondKeys, { ...result, isPrivate })
+  if (secondKeys?.isComplete === false)
+    idleKeys?.add({ key, hello: job.call.hello, sharing: to.sharing, isPrivate, replaces })
   await storing
   return cache.has?.(key) === false || cache.fits?.(result) === false ? { reason: 'no-room' } : undefined
 }

@@ -164,6 +164,7 @@ export class Guess {
       search = await lookUp(components, job, { to, among }, this.#cancelled.signal)
       search.hit?.produced.result.stored?.release()
       if (search.hit) return 'cached'
+      if (components.peerFailures?.isKnownToFail(job)) return 'failed'
       if (arrive !== undefined && !job.policy.sendsSteps)
         await Promise.race([arrive(), this.#asked.promise, this.started])
       if (!job.policy.sendsSteps && (await prepareEarly(components, job, search, search.lease))) return 'failed'

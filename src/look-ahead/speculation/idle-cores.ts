@@ -56,7 +56,7 @@ export class IdleCores {
     if (to.whyPrivate !== undefined || !canUseIdleCore(this.#components, job)) return 'failed'
     if (identity === undefined || job.policy.cache === undefined) return undefined
     const here = { ...to, lookup: 'local', sharing: NOT_SHARED } as const
-    const found = await findResult(this.#components, job, here, identity, signal, {})
+    const found = await findResult(this.#components, job, here, identity, signal, { triesSecondKeys: true })
     if (found.kind !== 'hit') return undefined
     found.result.stored?.release()
     return 'cached'

@@ -24,6 +24,7 @@ export function countsOf(records: readonly JobRecord[]): readonly DayCount[] {
     if (compile) count(day, 'compiles', '')
     if (link) count(day, 'links', place.at)
     if (miss !== undefined) count(day, 'miss', miss.code)
+    if (place.at === 'cache' && place.noEffect) count(day, 'no-effect', '')
     if (repeated) count(day, 'repeated', '')
     if (notRepeated !== undefined) count(day, 'not-repeated', notRepeated)
     const cause = place.at === 'local' ? countedCause(place.cause) : undefined
@@ -64,6 +65,7 @@ export function statsOf(counts: readonly Amount[]): Stats {
     compiles: sum('compiles'),
     remote: sum('peer'),
     cached: sum('cache'),
+    ...(sum('no-effect') > 0 && { noEffect: sum('no-effect') }),
     ...(sum('repeated') > 0 && { repeated: sum('repeated') }),
     ...(sum('not-repeated') > 0 && { notRepeated: of('not-repeated') }),
     ...(sum('links') > 0 && { links: sum('links'), linksCached: of('links')['cache'] ?? 0 }),

@@ -201,7 +201,7 @@ export class History {
     const rows = this.#tables.all('SELECT * FROM jobs WHERE build = ?', build)
     const calls = this.#jobs(rows).map((job, index) => toRecordedCall(job, rows[index] ?? {}))
     const previous = this.#tables.all(
-      `SELECT DISTINCT miss FROM jobs WHERE miss NOT NULL AND build = (SELECT other.id FROM builds own JOIN builds other USING (cwd)
+      `SELECT DISTINCT miss FROM jobs WHERE miss NOT NULL AND at != 'cache' AND build = (SELECT other.id FROM builds own JOIN builds other USING (cwd)
       WHERE own.id = ? AND other.started_at < own.started_at AND EXISTS (SELECT 1 FROM jobs WHERE build = other.id AND compile)
       ORDER BY other.started_at DESC LIMIT 1)`,
       build,

@@ -15,11 +15,8 @@ export function insertJob(
   called: CalledWith,
 ): number {
   const { cwd, command, output, costMs, isPrivate = false } = called
-  const { subject, compile, peer, way, cache, reason, miss, exitCode, phases, producer, producerId } = jobStatus({
-    build,
-    startedAt,
-    ...record,
-  })
+  const { subject, compile, peer, way, cache, reason, miss, noEffect, exitCode, phases, producer, producerId } =
+    jobStatus({ build, startedAt, ...record })
   const at = peer !== null ? 'peer' : cache !== null ? 'cache' : 'here'
   const { lastInsertRowid } = tables
     .get(`INSERT INTO jobs
@@ -40,7 +37,7 @@ export function insertJob(
       record.place.at === 'local' ? (record.place.cause ?? null) : record.place.name,
       way,
       reason,
-      miss,
+      miss ?? noEffect ?? null,
       exitCode ?? null,
       costMs,
       JSON.stringify(phases),

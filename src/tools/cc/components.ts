@@ -18,6 +18,7 @@ import type { CompatibleLedger } from './plans/compatible-ledger.ts'
 import type { LinkCosts } from './plans/link-costs.ts'
 import type { ScannerChecks } from './plans/scanner-checks.ts'
 import type { TreePacker } from './plans/tree-packer.ts'
+import type { SecondKeyAttempts } from './second-keys/attempts.ts'
 import type { DecisionQuery } from './toolchain/driver-decisions.ts'
 import type { ImplicitOptions } from './toolchain/implicit-options.ts'
 import type { AddedFlags, LinkingCall } from './toolchain/linked-compiles.ts'
@@ -59,6 +60,7 @@ export interface CcComponents extends ToolComponents {
   readonly implicitOptions: Pick<ImplicitOptions, 'plain' | 'withInputs'>
   readonly treePacker: Pick<TreePacker, 'pack' | 'packLocalOnly' | 'mayGoTo' | 'searchPathOf' | 'sharesDebugInfo'>
   readonly scannerChecks: ScannerChecks
+  readonly secondKeyAttempts: SecondKeyAttempts
   readonly precompiled: Pick<PrecompiledHeaders, 'store' | 'expect'>
   /** Undefined where there is no observer. */
   readonly observing?: CcObserving | undefined

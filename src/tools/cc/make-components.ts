@@ -26,6 +26,7 @@ import { CompatibleLedger } from './plans/compatible-ledger.ts'
 import { LinkCosts } from './plans/link-costs.ts'
 import { ScannerChecks } from './plans/scanner-checks.ts'
 import { TreePacker } from './plans/tree-packer.ts'
+import { SecondKeyAttempts } from './second-keys/attempts.ts'
 import { type DecisionQuery, driverDecision } from './toolchain/driver-decisions.ts'
 import { Drivers } from './toolchain/drivers.ts'
 import { ImplicitOptions } from './toolchain/implicit-options.ts'
@@ -82,6 +83,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     scanCache,
     treePacker,
     scannerChecks,
+    secondKeyAttempts: new SecondKeyAttempts(host.cores),
     precompiled,
     compatible: {
       get byDefault() {

@@ -61,6 +61,8 @@ export const CLANG: Family = {
   outputs: {
     overwrites: { object: 'never', assembly: 'never', precompile: 'never', dwo: 'always' },
     recordsOptionsInDebugInfo: false,
+    recordsChecksums: true,
+    namesTypesByPosition: true,
     mayRecordTerminal: true,
     honoursEpochSince: undefined,
     mapsAllFileNames: false,
@@ -84,5 +86,6 @@ export const CLANG: Family = {
   diagnostics: {
     dependsOnLocale: false,
     hasLinks: false,
+    colourOption: /^-f(?:(?:no-)?(?:diagnostics-color|color-diagnostics)|diagnostics-color=(?:always|never|auto))$/,
   },
 }

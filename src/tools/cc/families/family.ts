@@ -134,6 +134,10 @@ interface OutputTraits {
   readonly overwrites: Readonly<Record<'object' | 'assembly' | 'precompile' | 'dwo', Overwriting>>
   /** Whether `DW_AT_producer` lists the options by default. */
   readonly recordsOptionsInDebugInfo: boolean
+  /** Whether debug information may have the MD5 of each file that it names. */
+  readonly recordsChecksums: boolean
+  /** Whether `__PRETTY_FUNCTION__` names lambdas and unnamed types by their lines and columns. */
+  readonly namesTypesByPosition: boolean
   /** Whether the driver turns a terminal's colours and width into options of the front end, which some outputs record. */
   readonly mayRecordTerminal: boolean
   /** The first major version that is known to take `__DATE__` and `__TIME__` from SOURCE_DATE_EPOCH. */
@@ -183,6 +187,8 @@ interface DiagnosticsTraits {
   readonly dependsOnLocale: boolean
   /** Whether `-fdiagnostics-urls` links them to the manual. */
   readonly hasLinks: boolean
+  /** Matches the options that it accepts for turning their colours on or off. */
+  readonly colourOption: RegExp
 }
 
 /** When an existing file is written into, which keeps its mode and owner, instead of being replaced by a new one. */

@@ -62,6 +62,8 @@ export const GCC: Family = {
   outputs: {
     overwrites: { object: 'if-empty', assembly: 'always', precompile: 'always', dwo: 'if-empty' },
     recordsOptionsInDebugInfo: true,
+    recordsChecksums: false,
+    namesTypesByPosition: false,
     mayRecordTerminal: false,
     honoursEpochSince: 7,
     mapsAllFileNames: true,
@@ -87,5 +89,6 @@ export const GCC: Family = {
   diagnostics: {
     dependsOnLocale: true,
     hasLinks: true,
+    colourOption: /^-f(?:no-diagnostics-color|diagnostics-color(?:=(?:always|never|auto))?)$/,
   },
 }

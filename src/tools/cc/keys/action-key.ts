@@ -47,7 +47,7 @@ export function actionKey(action: ActionDescription, otherFiles?: Sha256Hex): Ac
 }
 
 /** The same function for each call with this root, by which trees and files find their digests again. */
-const withoutRoot = memoize((root: string): Rename => {
+export const withoutRoot = memoize((root: string): Rename => {
   const map = [[root, ROOT]] as const
   return (path) => movedPath(path, map)
 }, 16)

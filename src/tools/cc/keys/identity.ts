@@ -1,5 +1,7 @@
+import { lazy } from '../../../base/collections/memoize.ts'
 import type { SyncFiles } from '../../../base/files/sync-files.ts'
 import type { Lookup } from '../../../cache/lookup.ts'
+import type { SecondKeys } from '../../../cache/manifests.ts'
 import type { BuildStep } from '../../../cache/previous-actions.ts'
 import type { ActionIdentity } from '../../../contract/action.ts'
 import type { WorkerRules } from '../../../contract/worker-rules.ts'
@@ -54,6 +56,7 @@ export interface CompileKeys {
   /** Set if its directories may move. */
   readonly compileFacts?: DirectoryFacts | undefined
   readonly preprocess?: Preprocess
+  readonly secondKeysOf?: ((own: CcIdentity) => SecondKeys | undefined) | undefined
 }
 
 /** A compile is looked up under its own key, under those of earlier versions, and in other directories. */
@@ -65,6 +68,7 @@ export function compileIdentity(description: ActionDescription, keys: CompileKey
     ...layouts,
     ...(keys.compileFacts?.sharesDebugInfo &&
       description.args.some((arg) => /^-g(?!0$)/.test(arg)) && { isInexact: true }),
+    secondKeys: lazy(() => keys.secondKeysOf?.(own)),
     inDirectory: description.root ? () => compileIdentity({ ...description, root: undefined }, keys) : undefined,
     async *lookups(manifests) {
       yield own

@@ -89,7 +89,7 @@ function isMovable(compileFacts: CompileFacts, root: string): boolean {
   const paths = [source, ...options.flatMap(({ path }) => path ?? [])]
   if (!paths.every((path) => staysInside(path, { cwd, root }))) return false
   if (
-    !options.every((option) => isKnown(option, root)) ||
+    !options.every((option) => isKnown(option, root) || isIgnored(option, invocation)) ||
     ruleNameWith(invocation.dependency?.args, root) !== undefined
   )
     return false
@@ -107,6 +107,16 @@ function isMovable(compileFacts: CompileFacts, root: string): boolean {
   if (sharesDebugInfo || !hasDebugInfo(options)) return true
   const placed = options.some(({ args: [arg = ''] }) => COMPILATION_FOLDER.test(arg))
   return mapped('file', 'debug') || (placed && !namesRoot)
+}
+
+/** Whether an option is for the linker, and the driver passes over it in silence. */
+function isIgnored({ args: [arg = ''] }: ClassifiedOption, { family, mode }: CompileInvocation): boolean {
+  return mode === 'object' && !FAMILIES[family].driver.warnsOfUnusedOptions && isLinkerOption(arg)
+}
+
+/** Unlike `-static` and others, these do not change what the driver tells the compiler. */
+export function isLinkerOption(arg: string): boolean {
+  return /^-(?:l|L|Wl,|Xlinker$)/.test(arg)
 }
 
 /** Whether a compile's mode, language and target allow its project root to move. */

@@ -16,11 +16,28 @@ export function movedDependencies(
   // `-MQ` escapes a space and `-MT` does not, so an absolute target may even have been read as several.
   if (targets.some((name) => name.includes(' '))) return undefined
   if (targets.slice(0, -1).some((name, at) => name.startsWith('/') && name === rule.targets[at])) return undefined
+  return rewritten(text, rule, { ...rule, targets, names }, family)
+}
+
+/** A dependency file with one target, as the compiler would have written it for another. Undefined if that is not certain. */
+export function withTarget(text: string, target: string, family: CompilerFamily): string | undefined {
+  if (text.startsWith(`${target}:`)) return text
+  const rule = readRule(text)
+  return rule?.targets.length === 1 ? rewritten(text, rule, { ...rule, targets: [target] }, family) : undefined
+}
+
+/** Writes a changed rule in the style of `text`, from which `rule` was read. */
+function rewritten(
+  text: string,
+  rule: DependencyRule,
+  changed: DependencyRule,
+  family: CompilerFamily | undefined,
+): string | undefined {
   // Several compilers' styles may fit a short file, yet wrap the new paths differently.
   const writers = family ? [WRITERS[family]] : Object.values(WRITERS)
   const styles = rule.sourceAt === undefined ? writers : writers.flatMap(withPhonyRules)
   const asWritten = styles.filter((write) => write(rule) === text)
-  const [moved, ...others] = new Set(asWritten.map((write) => write({ ...rule, targets, names })))
+  const [moved, ...others] = new Set(asWritten.map((write) => write(changed)))
   return others.length === 0 ? moved : undefined
 }
 

@@ -3,7 +3,7 @@ import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { isProcessPath } from '../../../base/paths/process-path.ts'
 import type { Policy, RemotePlan } from '../../../contract/action.ts'
 import type { Planned, SharedByOptions, Untouched } from '../../../contract/tool.ts'
-import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
+import { type Call, hasOtherView, isTypedByUser } from '../../../execution/calls/call.ts'
 import { printed } from '../../../execution/remote/remote-result.ts'
 import type { RemoteRequest } from '../../../execution/remote/shipment.ts'
 import { noting } from '../../../inputs/dependencies.ts'
@@ -53,7 +53,8 @@ export async function planCompile(
     return { ...local, subject: source, uncached: { reason: 'terminal' } }
   }
   const reader = readerOf(components, call, toolchain, invocation.args)
-  const compile = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })
+  const parsed = { call, invocation, toolchain, reader, extent: 'compile', hasSecondKeys: true } as const
+  const compile = new ParsedCompile(components, parsed)
   // A build writes a compile's inputs before it calls the compiler, so any check since then has seen them.
   const isWholeCall = call.launcher !== undefined && call.localLimit === undefined
   const tree = await compile.scan({
@@ -79,12 +80,13 @@ export async function planCompile(
   const isUnshared = !components
     .peers()
     .some((peer) => peer.announcement.toolchains.some(({ id }) => id === toolchain.id))
+  const checksFirst = isTypedByUser(call) // A script may edit a source right after it.
   const policy: Policy = {
     where: 'any',
     priority: 'build',
     retries: true,
     hedges: options.peer === undefined,
-    cache: identity && { lookup: 'exclusive', isUnshared, store: 'now', remoteOnly: mode === 'link' },
+    cache: identity && { lookup: 'exclusive', isUnshared, store: 'now', remoteOnly: mode === 'link', checksFirst },
   }
   const timeCheck = compile.check.report.mayCheckTime
     ? { args: [TIME_ERROR], variables: timeCheckVariables(toolchain) }

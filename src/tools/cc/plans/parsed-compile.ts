@@ -16,6 +16,7 @@ import type { RandomNames } from '../calls/random-names.ts'
 import type { CcComponents } from '../components.ts'
 import { type CcIdentity, compileIdentity, identityOf } from '../keys/identity.ts'
 import type { NoTree } from '../no-tree-reasons.ts'
+import { secondKeysOf } from '../second-keys/second-keys.ts'
 import { localOnlyArguments, treeArguments } from '../trees/tree-arguments.ts'
 import type { Look } from '../trees/tree-builder.ts'
 import { seesTheSame } from './other-view.ts'
@@ -26,6 +27,8 @@ import { actionOf, type PackedTree, type TreeJob } from './tree-packer.ts'
 export interface ParsedCompileInit extends CheckedCall {
   readonly reader: DiagnosticsReader
   readonly randomNames?: RandomNames | undefined
+  /** Whether a result may be found for inputs that have changed without effect. */
+  readonly hasSecondKeys?: boolean
 }
 
 export type CcAction = Action & { readonly identity?: CcIdentity | undefined }
@@ -127,7 +130,14 @@ export class ParsedCompile {
       return action
     }
     const preprocess = () => this.check.preprocessed()
-    const identity = compileIdentity(description, { env: call.env, compileFacts: tree.compileFacts, preprocess })
+    const secondKeys = ({ key, description }: CcIdentity) =>
+      secondKeysOf(this.#components, { call, invocation, toolchain, tree, check: this.check, key, description })
+    const identity = compileIdentity(description, {
+      env: call.env,
+      compileFacts: tree.compileFacts,
+      preprocess,
+      secondKeysOf: this.#init.hasSecondKeys ? secondKeys : undefined,
+    })
     this.keyed = { tree, key: identity.key, inputs: tree.inputs }
     return { ...action, identity }
   }

@@ -101,6 +101,11 @@ export class ResultCheck {
     return hiddenFromText(this.#init.invocation, { text, precompiled }) === undefined ? text : undefined
   }
 
+  /** Whether a program that began after `watchInputs` has read what the key describes. Never rejects. */
+  async areInputsUnchanged(): Promise<boolean> {
+    return (await this.#change(undefined)) === undefined
+  }
+
   #withCommand(inputs: InputPaths): InputPaths {
     const { compiler, args, cwd } = this.#init.call.hello
     const paths = [compiler, ...splitConfigFiles(args).names]

@@ -1,0 +1,93 @@
+import { sha256 } from '../../base/data/digest.ts'
+import { messageOf } from '../../base/errors.ts'
+import { momentOf } from '../../cache/cacheable.ts'
+import type { ActionKey } from '../../cache/digest.ts'
+import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
+import type { QuietTimes } from '../../cache/store/quiet-times.ts'
+import { callOf, type RunForGuess } from '../calls/call.ts'
+import type { LauncherHello } from '../calls/launcher-connection.ts'
+import type { PlanningComponents } from '../planning/components.ts'
+import { jobOf } from '../planning/job.ts'
+import { type SecondKeyComponents, storeSecondKeys } from './second-keys.ts'
+
+export interface IdleKeysComponents extends Omit<PlanningComponents, keyof SecondKeyComponents>, SecondKeyComponents {
+  readonly quiet: Pick<QuietTimes, 'wait'>
+  /** Runs a program at the lowest priority. */
+  readonly runInBackground: RunForGuess
+}
+
+/** A call whose result has been stored without all of its second keys. */
+export interface StoredCall {
+  readonly key: ActionKey
+  readonly hello: LauncherHello
+  readonly sharing: Sharing
+  readonly isPrivate: boolean
+  readonly replaces: boolean
+}
+
+/** More compiles than most builds have. Beyond it, the oldest get their keys in their next miss. */
+const WAITING_MAX = 5_000
+
+/** Derives the second keys that take a run of the preprocessor, one at a time and while no build runs. */
+export class IdleKeys {
+  readonly #components: IdleKeysComponents
+  /** By command line, the oldest first. */
+  readonly #waiting = new Map<string, StoredCall>()
+  readonly #stopping = new AbortController()
+  #draining: Promise<void> | undefined
+
+  constructor(components: IdleKeysComponents) {
+    this.#components = components
+  }
+
+  add(stored: StoredCall): void {
+    if (this.#stopping.signal.aborted) return
+    const { cwd, args } = stored.hello
+    this.#waiting.set(sha256([cwd, ...args].join('\0')), stored)
+    const [oldest = ''] = this.#waiting.keys()
+    if (this.#waiting.size > WAITING_MAX) this.#waiting.delete(oldest)
+    this.#draining ??= this.#drain()
+  }
+
+  /** Drops the calls that still wait. */
+  async stop(): Promise<void> {
+    this.#stopping.abort(new Error('this node is stopping'))
+    await this.#draining
+  }
+
+  async #drain(): Promise<void> {
+    const { quiet, log } = this.#components
+    const { signal } = this.#stopping
+    while (this.#waiting.size > 0 && !signal.aborted) {
+      try {
+        await quiet.wait(signal)
+        const [[name, stored] = ['']] = this.#waiting
+        this.#waiting.delete(name)
+        if (stored !== undefined) await this.#derive(stored, signal)
+      } catch (error) {
+        log.debug('a second key was not derived', { why: messageOf(error) })
+      }
+    }
+    this.#draining = undefined
+  }
+
+  /** Plans the call again, because keeping the plans of a large build would take too much memory. */
+  async #derive({ key, hello, sharing, isPrivate, replaces }: StoredCall, signal: AbortSignal): Promise<void> {
+    const components = this.#components
+    const { clock, cache, privacy, runInBackground } = components
+    const call = { ...callOf(hello, momentOf(clock)), guess: { cancelled: signal, run: runInBackground } }
+    const planned = await components.toolFor(call).plan(call)
+    if (planned.kind !== 'action') return
+    const { identity } = planned.action
+    const own = identity?.key === key ? identity : identity?.inDirectory?.()
+    const secondKeys = own?.key === key ? own.secondKeys?.() : undefined
+    if (own === undefined || secondKeys === undefined) return
+    const { result } = (await cache.look(key, own.names, 'here', signal, NOT_SHARED)) ?? {}
+    result?.stored?.release()
+    if (result === undefined) return
+    await secondKeys.complete()
+    const job = jobOf(call, planned)
+    const staysHere = isPrivate || privacy.ofJob(job) !== undefined
+    await storeSecondKeys(components, job, { sharing }, secondKeys, { ...result, isPrivate: staysHere, replaces })
+  }
+}

@@ -1,0 +1,207 @@
+import { encode } from 'cborg'
+import { Tree } from '../../../action/tree.ts'
+import { digestFiles } from '../../../action/tree-files.ts'
+import { lazy } from '../../../base/collections/memoize.ts'
+import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
+import { absolutePath, isPrecompiledName } from '../../../base/paths/file-name.ts'
+import type { CompileResult } from '../../../cache/compile-result.ts'
+import type { ActionKey } from '../../../cache/digest.ts'
+import type { Lookup } from '../../../cache/lookup.ts'
+import type { Manifests, SecondKeyManifest, SecondKeys } from '../../../cache/manifests.ts'
+import { hasOtherView, isTypedByUser } from '../../../execution/calls/call.ts'
+import { slotFor } from '../../../execution/calls/suspension.ts'
+import { decodeAs } from '../../../protocols/cbor.ts'
+import { belowRoot } from '../../shared/path-map.ts'
+import type { CcComponents } from '../components.ts'
+import { type ActionDescription, actionKey, withoutRoot } from '../keys/action-key.ts'
+import { relocatedForm } from '../keys/project-location.ts'
+import type { QueriedCompile } from '../plans/input-queries.ts'
+import type { ResultCheck } from '../plans/result-check.ts'
+import type { PackedTree } from '../plans/tree-packer.ts'
+import { dependencyArguments, keyArguments, keyRules } from './key-rules.ts'
+import {
+  adaptedResult,
+  isSecondManifest,
+  type KeyedCompile,
+  manifestOf,
+  SECOND_MANIFEST_MAX_BYTES,
+} from './manifest.ts'
+import { digestWithoutComments } from './source-digest.ts'
+import { type PreprocessedCompile, preprocessForKeys } from './text-keys.ts'
+
+export interface SecondKeysInit extends QueriedCompile {
+  readonly tree: PackedTree
+  readonly check: ResultCheck
+  /** Its first key, and what that was made from. */
+  readonly key: ActionKey
+  readonly description: ActionDescription
+}
+
+/** Undefined if a compile's options or inputs allow none. */
+export function secondKeysOf(components: CcComponents, init: SecondKeysInit): SecondKeys | undefined {
+  const { invocation, toolchain, tree, key, description } = init
+  const rules = keyRules(invocation, toolchain.target)
+  if (rules === undefined || tree.assemblesFiles || description.usesTimestamp) return undefined
+  const { files, nonHeaders } = Tree.of(description.tree)
+  if (nonHeaders.some(({ path }) => isPrecompiledName(path))) return undefined
+  const sources = { files, contents: tree.shipment.contents }
+  const rename = description.root === undefined ? asItIs : withoutRoot(description.root)
+  return new CompileSecondKeys(components, init, { key, description, invocation, rules, sources, rename })
+}
+
+const asItIs = (path: string) => path
+
+/** Replicas keep the first manifest of a key. If its result is gone or does not fit, the next compile uses another key. */
+const SLOTS = [0, 1]
+const NAME = 'second key'
+const NO_FILES = Tree.of({ files: [] })
+
+/** One second key: the keys of its manifests, and what they have to fit. */
+interface Candidate {
+  readonly keys: readonly ActionKey[]
+  readonly compile: KeyedCompile
+}
+
+/**
+ * The second keys of one compile. One is made from its files without their comments, and others from its preprocessed text.
+ * They are tried only for a source that has an earlier result, which an empty manifest marks.
+ */
+class CompileSecondKeys implements SecondKeys {
+  readonly #components: CcComponents
+  readonly #init: SecondKeysInit
+  readonly #compile: KeyedCompile
+  readonly #args = lazy(() => keyArguments(this.#init.invocation))
+  readonly #marker = lazy(() => this.#keyOf('source', { args: this.#args().compiling, date: undefined }, sha256('')))
+  readonly #ofFiles = lazy(() => this.#candidateOfFiles())
+  /** Undefined until the preprocessor has run. */
+  #ofText: readonly Candidate[] | undefined
+  /** The key that the last lookup came from. */
+  #tried: Candidate | undefined
+
+  constructor(components: CcComponents, init: SecondKeysInit, compile: KeyedCompile) {
+    this.#components = components
+    this.#init = init
+    this.#compile = compile
+  }
+
+  get isComplete(): boolean {
+    const { call } = this.#init
+    return this.#ofText !== undefined || !this.#compile.rules.mayUseText || hasOtherView(this.#components, call)
+  }
+
+  async *lookups(manifests: Manifests, hasPeers: boolean): AsyncIterable<Lookup> {
+    const { call } = this.#init
+    const attempts = this.#components.secondKeyAttempts.of(call.options.build)
+    const { sources, keys } = attempts
+    const isLocal = !isTypedByUser(call) && !sources.asks()
+    const isMarked = (await manifests.find({ key: this.#marker(), name: NAME, isLocal })) !== undefined
+    sources.note(isMarked)
+    if (!isMarked && !hasPeers && (isTypedByUser(call) || attempts.firstCompiles-- > 0)) await this.complete()
+    if (!isMarked) return
+    const isWorthIt = () => !hasPeers || keys.asks()
+    let isMiss = false
+    try {
+      const ofFiles = this.#ofFiles()
+      if (ofFiles !== undefined) yield* this.#lookupsOf(ofFiles, manifests, hasPeers && keys.expectsMiss)
+      if (!this.isComplete) await this.#preprocessInTurn(isWorthIt)
+      for (const candidate of this.#ofText ?? []) yield* this.#lookupsOf(candidate, manifests, false)
+      isMiss = true
+      this.#tried = undefined
+    } finally {
+      keys.note(!isMiss)
+    }
+  }
+
+  async *#lookupsOf(candidate: Candidate, { find }: Manifests, isLocal: boolean): AsyncIterable<Lookup> {
+    for (const key of candidate.keys) {
+      const bytes = await find({ key, name: NAME, isLocal })
+      const earlier = bytes && bytes.length <= SECOND_MANIFEST_MAX_BYTES && decodeAs(isSecondManifest, bytes)
+      if (!earlier) return
+      if (earlier.key === this.#compile.key) continue
+      this.#tried = candidate
+      yield {
+        ...relocatedForm(earlier.site, earlier.outputs),
+        key: earlier.key,
+        fromStored: (stored) => adaptedResult(candidate.compile, earlier, stored),
+      }
+    }
+  }
+
+  async complete(): Promise<void> {
+    this.#ofFiles() // While the files are as they were.
+    if (!this.isComplete) await this.#preprocess()
+  }
+
+  manifests(result: CompileResult): readonly SecondKeyManifest[] {
+    const candidates = [this.#ofFiles() ?? [], this.#ofText ?? []].flat().filter((each) => each !== this.#tried)
+    const manifests = candidates.flatMap(({ keys, compile }) => {
+      const manifest = manifestOf(compile, result)
+      const bytes = manifest && encode(manifest)
+      return bytes && bytes.length <= SECOND_MANIFEST_MAX_BYTES ? { keys, name: NAME, bytes } : []
+    })
+    return [...manifests, { keys: [this.#marker()], name: NAME, bytes: encode({}) }]
+  }
+
+  #candidateOfFiles(): Candidate | undefined {
+    const { invocation, description, rules, sources, rename } = this.#compile
+    const blanked = rules.ignoresComments ? digestWithoutComments(sources, rename) : undefined
+    const digest = sha256(`${blanked !== undefined} ${blanked ?? digestFiles(sources.files, false, rename)}`)
+    const args = [...this.#args().withPreprocessing, ...dependencyArguments(invocation)]
+    const tree = { files: [], links: description.tree.links, folders: foldersForInputs(this.#compile) }
+    return { keys: slotsOf(this.#keyOf('files', { args, tree }, digest)), compile: this.#compile }
+  }
+
+  async #preprocessInTurn(isWorthIt: () => boolean): Promise<void> {
+    const { launcher, guess } = this.#init.call
+    const closed = launcher?.closed ?? guess?.cancelled
+    if (closed === undefined) return
+    const turn = await slotFor(launcher ?? { closed }, this.#components.secondKeyAttempts.turns)
+    try {
+      if (isWorthIt()) await this.#preprocess()
+    } finally {
+      turn.release()
+    }
+  }
+
+  async #preprocess(): Promise<void> {
+    const { texts } = this.#components.secondKeyAttempts
+    const { call, check, key, invocation } = this.#init
+    const name = sha256([key, call.hello.cwd, ...invocation.args].join('\0'))
+    const text = texts.get(name)?.text ?? (await preprocessForKeys(this.#components, call, this.#compile, check))
+    if (text !== undefined) texts.set(name, { text })
+    this.#ofText = text === undefined ? [] : this.#candidatesOf(text)
+  }
+
+  #candidatesOf({ exact, movable, positions, macros, dependencies }: PreprocessedCompile): readonly Candidate[] {
+    const candidate = (kind: string, digest: Sha256Hex, more?: Pick<KeyedCompile, 'positions'>) => ({
+      keys: slotsOf(this.#keyOf(kind, { args: this.#args().compiling }, digest)),
+      compile: { ...this.#compile, macros, dependencies, ...more },
+    })
+    return [
+      exact ? candidate('text', exact) : [],
+      movable ? candidate('movable text', movable, { positions }) : [],
+    ].flat()
+  }
+
+  #keyOf(kind: string, changes: Partial<ActionDescription>, contents: Sha256Hex): ActionKey {
+    const { description } = this.#compile
+    const facts = [`${ENCODING} ${kind}`, ...(description.facts ?? [])]
+    return actionKey({ ...description, tree: NO_FILES, outputs: [], facts, ...changes }, contents)
+  }
+}
+
+/** Change this whenever a second key covers something else. */
+const ENCODING = 'second key 1'
+
+function slotsOf(key: ActionKey): readonly ActionKey[] {
+  return SLOTS.map((slot) => sha256(`${key} ${slot}`) as ActionKey)
+}
+
+/** Leaves out the directories that only the outputs need. */
+function foldersForInputs({ description: { cwd, tree, outputs = [] }, invocation }: KeyedCompile): readonly string[] {
+  const inputs = [cwd, ...invocation.options.flatMap(({ path }) => (path === undefined ? [] : absolutePath(cwd, path)))]
+  const written = outputs.map((path) => absolutePath(cwd, path))
+  const holdsAny = (folder: string, paths: readonly string[]) =>
+    paths.some((path) => belowRoot(path, folder) !== undefined)
+  return tree.folders.filter((folder) => !holdsAny(folder, written) || holdsAny(folder, inputs))
+}

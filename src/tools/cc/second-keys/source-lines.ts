@@ -1,0 +1,161 @@
+import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
+import { FALLS_THROUGH, findComments } from './comments.ts'
+
+/** A file's lines, sorted into the sections between its conditional directives. */
+export interface SourceLines {
+  readonly lines: readonly Line[]
+  readonly sections: readonly Section[]
+  readonly hasLineComment: boolean
+  readonly testsForHeaders: boolean
+  readonly length: number
+}
+
+interface Line {
+  /** Pragmas and comments that gcc reads are `code`, too. */
+  readonly kind: 'empty' | 'directive' | 'code'
+  /** As it is written, without a comment at its end. */
+  readonly text: string
+  readonly indentation: string | undefined
+  readonly section: number
+  /** Whether it continues the directive of the line before. */
+  readonly continues: boolean
+}
+
+interface Section {
+  /** Its code, without comments. */
+  code: string
+}
+
+const CONDITIONAL = /^\s*#\s*(?:if|el|endif)/
+/** clang complains of Unicode spaces and of an editor's placeholders only when it compiles. */
+const QUIET_WHEN_PREPROCESSING = /[\x80-\xff]|\\[uUN]|<#/
+const BOM = '\xef\xbb\xbf'
+
+/** Undefined if the file has to count as a whole. */
+export function sourceLines(text: string): SourceLines | undefined {
+  const comments = findComments(text)
+  if (comments === undefined) return undefined
+  const parts: string[] = []
+  let until = 0
+  for (const { from, to } of comments) {
+    const comment = text.slice(from, to)
+    // A line break within a comment does not end a directive.
+    const filler = FALLS_THROUGH.test(comment) || comment.includes('\\\n') || comment.includes('\\\r\n') ? KEPT : ' '
+    const blanked = comment
+      .split('\n')
+      .map((line, at, all) => filler.repeat(line.length) + (at < all.length - 1 ? '\0' : ''))
+    parts.push(text.slice(until, from), blanked.join('\n'))
+    until = to
+  }
+  const withoutComments = (parts.join('') + text.slice(until)).split('\n')
+  let section: Section = { code: '' }
+  const sections = [section]
+  let hasOddDirective = false
+  let open: Line['kind'] | undefined
+  const lines = text.split('\n').map((written, at): Line => {
+    const blanked = withoutComments[at] ?? ''
+    const shown = blanked.slice(0, trimmedLength(blanked))
+    const code = (at === 0 && shown.startsWith(BOM) ? shown.slice(BOM.length) : shown).replaceAll(KEPT, ' ')
+    const isDirective = open === undefined && /^\s*#/.test(code)
+    if (isDirective && CONDITIONAL.test(code)) {
+      section = { code: '' }
+      sections.push(section)
+    }
+    const begun = open ?? (isDirective && !/^\s*#\s*pragma/.test(code) ? 'directive' : 'code')
+    const kind = shown === '' && begun === 'code' ? 'empty' : begun
+    const continues = open === 'directive'
+    const isContinued = blanked.endsWith('\0') || /\\\r?$/.test(written)
+    open = isContinued && (open !== undefined || /[^\s\\]/.test(code)) ? begun : undefined
+    hasOddDirective ||= kind === 'directive' && QUIET_WHEN_PREPROCESSING.test(code)
+    if (kind === 'code') section.code += `${code}\n`
+    const indentation = /^[ \t\v\f]*(?=\S)/.exec(written)?.[0]
+    return { kind, text: written.slice(0, shown.length), indentation, section: sections.length - 1, continues }
+  })
+  if (hasOddDirective) return undefined
+  const hasLineComment = comments.some(({ from }) => text.startsWith('//', from))
+  return { lines, sections, hasLineComment, testsForHeaders: text.includes('__has_include'), length: text.length }
+}
+
+/** Takes the place of a comment that counts. */
+const KEPT = '\x01'
+
+function trimmedLength(line: string): number {
+  let length = line.length
+  while (length > 0 && ' \t\r\0'.includes(line.charAt(length - 1))) length -= 1
+  return length
+}
+
+/** The directive in a line, as it is written. The first line has the number 1. */
+export function directiveIn({ lines }: SourceLines, number: number): string | undefined {
+  if (lines[number - 1]?.kind !== 'directive') return undefined
+  let [first, end] = [number - 1, number]
+  while (lines[first]?.continues) first -= 1
+  while (lines[end]?.continues) end += 1
+  return lines
+    .slice(first, end)
+    .map(({ text }) => text)
+    .join('\n')
+}
+
+/** The code of a file that the compiler may have read. */
+export interface CompiledLines {
+  /** Of those lines as they are written, in their order. */
+  readonly digest: Sha256Hex
+  /** Of their numbers. */
+  readonly positions: Sha256Hex
+  readonly words: readonly string[]
+  /** For each section that counts, how many lines of code precede it. */
+  readonly offsets: ReadonlyMap<number, number>
+}
+
+/**
+ * `printed` are the sections from which the preprocessor has printed something. With `countsGaps`, the digest also covers what
+ * warnings about misleading indentation see between two lines of code: directives, and the indentation of any text.
+ */
+export function compiledLines(source: SourceLines, printed: ReadonlySet<number>, countsGaps: boolean): CompiledLines {
+  const counted = new Set<number>()
+  let depth = 0
+  let code = ''
+  for (const [at, section] of source.sections.entries()) {
+    const brackets = bracketsIn(section.code)
+    // The arguments of a macro are printed where its name is.
+    if (!printed.has(at) && depth === 0 && brackets.printsIfCompiled) continue
+    counted.add(at)
+    depth += brackets.depth
+    code += section.code
+  }
+  const [texts, numbers, offsets] = [[] as string[], [] as number[], new Map<number, number>()]
+  const gap = new Set<string>()
+  for (const [at, { kind, text, indentation, section }] of source.lines.entries()) {
+    if (kind !== 'code' || !counted.has(section)) {
+      if (countsGaps && kind === 'directive') gap.add('#')
+      if (countsGaps && indentation !== undefined) gap.add(`>${indentation}`)
+      continue
+    }
+    // No line is indented less than one that is not indented.
+    const relevant = indentation ? [...gap].sort().join() : gap.has('#') ? '#' : ''
+    if (!offsets.has(section)) offsets.set(section, texts.length)
+    texts.push(`${relevant}\0${text}`)
+    numbers.push(at)
+    gap.clear()
+  }
+  return { digest: sha256(texts.join('\n')), positions: sha256(numbers.join()), words: wordsIn(code), offsets }
+}
+
+/** Without repetitions. Words in literals count too, for the sake of `_Pragma`. */
+export function wordsIn(text: string): readonly string[] {
+  return [...new Set(text.match(/[\w$\x80-\xff]+/g))]
+}
+
+const BRACKETS = /"(?:[^"\\\n]|\\[\s\S])*"|'(?:[^'\\\n]|\\[\s\S])*'|^[ \t]*#(?:.*\\\n)*.*|[();{}=]/gm
+
+/** How many parentheses some code leaves open, and whether it has a token that no macro can swallow. */
+export function bracketsIn(code: string): { readonly depth: number; readonly printsIfCompiled: boolean } {
+  let [depth, lowest, hasFreeToken] = [0, 0, false]
+  for (const [token] of code.matchAll(BRACKETS)) {
+    if (token === '(') depth += 1
+    else if (token === ')') lowest = Math.min(lowest, --depth)
+    else hasFreeToken ||= depth === 0 && token.length === 1 && token !== '#'
+  }
+  return { depth, printsIfCompiled: hasFreeToken && lowest === 0 && !/^\s*\(/.test(code) }
+}

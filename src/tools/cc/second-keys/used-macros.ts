@@ -1,0 +1,41 @@
+import { wordsIn } from './source-lines.ts'
+
+/** A `#define` or `#undef` as the preprocessor prints it. */
+export interface MacroLine {
+  readonly name: string
+  readonly text: string
+  readonly isSystem: boolean
+}
+
+/** Compilers look at some reserved macros by themselves, and may spell other letters in several ways. */
+const ALWAYS_USED = /^__|[^\w$]/
+
+/** The names of the macros that these words may expand, directly or through others. Adds the words of their definitions. */
+export function usedMacros(macros: readonly MacroLine[], words: Set<string>): ReadonlySet<string> {
+  const byName = Map.groupBy(macros, ({ name }) => name)
+  const ofProject = new Set(macros.flatMap(({ name, isSystem }) => (isSystem ? [] : name)))
+  const used = new Set<string>()
+  let pastes = false
+  for (const digit of '0123456789') words.add(digit) // From `__LINE__` and `__COUNTER__`.
+  let pending = [...words, ...ofProject.values().filter((name) => ALWAYS_USED.test(name))]
+  while (pending.length > 0) {
+    for (const name of pending) {
+      if (used.has(name)) continue
+      for (const { text } of byName.get(name) ?? []) {
+        used.add(name)
+        pastes ||= text.includes('##') || text.includes('%:%:')
+        for (const word of wordsIn(text)) if (!words.has(word) && words.add(word)) pending.push(word)
+      }
+    }
+    pending = pastes ? [...ofProject].filter((name) => !used.has(name) && isMadeOf(name, words)) : []
+  }
+  return used
+}
+
+/** Whether `##` can make a name of these words. */
+function isMadeOf(name: string, words: ReadonlySet<string>): boolean {
+  const reached = new Set([0])
+  for (const from of reached)
+    for (let to = from + 1; to <= name.length; to += 1) if (words.has(name.slice(from, to))) reached.add(to)
+  return reached.has(name.length)
+}

@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, before, suite, test } from 'node:test'
+import { programsMissing } from '../../lab/support.ts'
+import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
+import { type Change, WITH_EFFECT, WITHOUT_EFFECT } from './changes.ts'
+import { EditedProject } from './edited-compile.ts'
+
+const skip = programsMissing('gcc', 'g++', 'clang', 'clang++')
+const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-changes-')))
+let node: LoopbackNode
+before(async () => {
+  if (!skip) node = await startLoopbackNode(folder, 'client')
+})
+after(async () => {
+  if (node) await stopLoopbackNodes([node])
+  rmSync(folder, { recursive: true, force: true })
+})
+
+let rows = 0
+
+/** Returns a function that writes one side of a change, and gives its command line. */
+function sidesOf(project: EditedProject, compiler: string, { source = 'a.c', files, options = '' }: Change) {
+  const own = `int row${++rows};\n` // No row may find the result of another.
+  return (side: 0 | 1) => {
+    const chosen = (text: string) => text.replace(/«([^|]*)\|([^»]*)»/g, (_, ...sides) => sides[side])
+    const texts = Object.entries(files).map(([name, text]) => [name, chosen(text) + (name === source ? own : '')])
+    project.write(Object.fromEntries(texts))
+    const driver = source === 'a.c' ? compiler : { gcc: 'g++', clang: 'clang++' }[compiler]
+    return [`${driver}`, '-c', ...(chosen(options).match(/\S+/g) ?? []), source]
+  }
+}
+
+for (const compiler of ['gcc', 'clang']) {
+  const applies = ({ only = compiler as Change['only'] }: Change) => only === compiler
+
+  suite(`with ${compiler}, no compile follows a change of`, { skip }, () => {
+    for (const change of WITHOUT_EFFECT.filter(applies)) {
+      test(change.name, async () => {
+        const project = new EditedProject(folder, node)
+        const side = sidesOf(project, compiler, change)
+        assert.equal((await project.compare(side(0))).cache, null)
+        const job = await project.compare(side(1))
+        assert.deepEqual([job.cache, job.noEffect !== undefined], ['local', true])
+        assert.equal((await project.compare(side(1))).noEffect, undefined, 'it has been stored under its first key')
+      })
+    }
+  })
+
+  suite(`with ${compiler}, a compile follows a change of`, { skip }, () => {
+    for (const change of WITH_EFFECT.filter(applies)) {
+      test(change.name, async () => {
+        const project = new EditedProject(folder, node)
+        const side = sidesOf(project, compiler, change)
+        const first = await project.compile(side(0))
+        const second = await project.compile(side(1))
+        assert.deepEqual([first.ended.exitCode, second.job.cache], [0, null])
+        assert.notDeepEqual(second.ended, first.ended, 'the change has an effect')
+      })
+    }
+  })
+}

@@ -1,0 +1,234 @@
+/** A compile before and after a change. In files and options, `«old|new»` marks what changes. */
+export interface Change {
+  readonly name: string
+  /** `a.c` by default. */
+  readonly source?: string
+  readonly files: Readonly<Record<string, string>>
+  readonly options?: string
+  /** Both by default. */
+  readonly only?: 'gcc' | 'clang'
+}
+
+const USES_API = '#include "api.h"\nint f(int x) { return limit() + x; }\n'
+const LIMIT = 'static inline int limit(void) { return 4; }\n'
+const api = (before: string, after = '') => ({ 'a.c': USES_API, 'api.h': before + LIMIT + after })
+const source = (text: string) => ({ 'a.c': text })
+const cxx = (text: string, more = {}) => ({ source: 'a.cpp', files: { 'a.cpp': text, ...more } })
+
+/** These cost no compile. */
+export const WITHOUT_EFFECT: readonly Change[] = [
+  { name: 'a word in a comment', files: api('/* «Retruns|Returns» the limit. */\n'), options: '-g -Wall -Wextra -MD' },
+  { name: 'a word in a comment, with -g3', files: api('// «One|Two»\n'), options: '-g3' },
+  { name: 'a comment, with sanitizers', files: api('// «One|Two»\n'), options: '-fsanitize=address,undefined' },
+  { name: 'a new comment line', files: api('«|/* New. */\n»'), options: '-O2 -Wall' },
+  { name: 'lines that move in a function', files: source('int f(int x) {\n«|\n\n»  return x;\n}\n'), options: '-O2' },
+  { name: 'line ends', files: source('int a;«|\r»\nint b;«|\r»\n'), options: '-g' },
+  { name: 'an unused macro', files: api('#define VERSION "«1.4|1.5»"\n'), options: '-g -Wall' },
+  { name: 'a new macro', files: api('', '«|#define NEW(x) x\n»'), options: '-g' },
+  { name: 'a macro that only an unused one uses', files: api('#define A «1|2»\n#define B A\n') },
+  { name: 'a branch that is not taken', files: api('#ifdef _WIN32\nint «a|b»;\n#endif\n'), options: '-g' },
+  { name: 'a condition', files: api('#if 1 «|&& !defined(__sun)»\nint a;\n#endif\n'), options: '-g' },
+  {
+    name: 'a header that is never opened',
+    files: { ...api('#ifdef _WIN32\n#include "win.h"\n#endif\n'), 'win.h': 'int «a|b»;\n' },
+    options: '-g -MD',
+  },
+  {
+    name: 'a new header with only macros',
+    files: { ...api('', '«|#include "new.h"\n»'), 'new.h': '#define NEW 1\n' },
+    options: '-g -MMD -MP',
+  },
+  {
+    name: 'lines that move in a header which the debug information does not name',
+    files: { 'a.c': '#include "other.h"\nint n;\n', 'other.h': '«|\n»int unused(void);\n' },
+    options: '-g',
+  },
+  { name: 'a new value of an unused -D', files: api(''), options: '-g -DCOMMIT=«1a|2b»' },
+  { name: 'a new -I', files: { ...api(''), 'more/x.h': '' }, options: '-g -MD «|-Imore»' },
+  { name: 'colours', files: api(''), options: '-g «|-fdiagnostics-color=always»' },
+  { name: 'the names of the outputs', files: api(''), options: '-g -MD -MP -MT «a|a/much/longer/target».o -o «a|b».o' },
+  { name: 'a dependency file that is new', files: api(''), options: '«|-MD»' },
+  { name: 'options for the linker', files: api(''), options: '«|-L. -Wl,-z,now -lm»', only: 'gcc' },
+  {
+    name: 'a comment beside a warning in another file',
+    files: { 'a.c': '#include "api.h"\nint f(void) { int unused; return limit(); }\n', 'api.h': `// «a|b»\n${LIMIT}` },
+    options: '-Wall',
+  },
+  {
+    name: 'the name of an object with warnings',
+    files: source('int f(void) { int u; }\n'),
+    options: '-g -Wall -o «a|b».o',
+  },
+  { name: 'a comment in C++', ...cxx('#include <vector>\n/** «a|b» */\nstd::vector<int> v(3);\n'), options: '-g' },
+  { name: 'a macro in C++', ...cxx('#include <utility>\n«|#define X\n»std::pair<int, int> p;\n'), options: '-O2' },
+]
+
+const IF_BODY = 'void g(void);\nvoid f(int x) {\n  if (x)\n    g();\n'
+const FALLS = (comment: string) =>
+  `void g(void);\nvoid f(int x) {\n  switch (x) {\n  case 1:\n    g();\n${comment}\n  case 2:\n    g();\n  }\n}\n`
+
+/** These leave the tokens as they are, but change the object or the messages. */
+export const WITH_EFFECT: readonly Change[] = [
+  { name: 'a line in debug information', files: api('«|\n»'), options: '-g' },
+  { name: 'a column in debug information', files: source('int «| »n;\n'), options: '-g', only: 'gcc' },
+  { name: 'a column after a comment', files: source('int f(int x) { /* «a|bb» */ return x; }\n'), options: '-g' },
+  {
+    name: 'a line for a sanitizer',
+    files: source('«|\n»int f(int x) { return x + 1; }\n'),
+    options: '-fsanitize=undefined',
+  },
+  { name: 'a line for coverage', files: api('«|\n»'), options: '--coverage -frandom-seed=1' },
+  { name: 'a line in bytecode', files: api('«|\n»'), options: '-flto -frandom-seed=1', only: 'gcc' },
+  {
+    name: 'an offset in bitcode',
+    files: source('// «a|bb»\nvoid f(void) { __asm__("nop"); }\n'),
+    options: '-flto',
+    only: 'clang',
+  },
+  { name: 'a builtin line', files: source('«|\n»int f(void) { return __builtin_LINE(); }\n') },
+  {
+    name: 'the name of a lambda',
+    ...cxx(
+      'template <class T> int n(T) { return sizeof __PRETTY_FUNCTION__; }\n«|\n\n\n\n\n\n\n\n\n»int i = n([] {});\n',
+    ),
+    only: 'clang',
+  },
+  {
+    name: 'the name of a lambda in an assertion',
+    ...cxx(
+      '#include <assert.h>\ntemplate <class T> int n(T t) { assert(t()); return 0; }\n«|\n»int g(); int i = n([] { return g(); });\n',
+    ),
+    only: 'clang',
+  },
+  { name: 'a macro with -g3', files: api('#define UNUSED «1|2»\n'), options: '-g3', only: 'gcc' },
+  { name: 'a recorded -D', files: api(''), options: '-frecord-command-line -DX=«1|2»', only: 'clang' },
+  {
+    name: 'a comment in embedded source',
+    files: api('// «a|b»\n'),
+    options: '-gdwarf-5 -gembed-source',
+    only: 'clang',
+  },
+  { name: 'a comment that is quoted', files: source('void f(void) { int u; } // «a|b»\n'), options: '-Wall' },
+  { name: 'the line of a warning', files: source('«|\n»void f(void) { int u; }\n'), options: '-Wall' },
+  {
+    name: 'the colour of a warning',
+    files: source('void f(void) { int u; }\n'),
+    options: '-Wall «|-fdiagnostics-color=always»',
+  },
+  {
+    name: 'a macro that a message suggests',
+    files: { 'a.c': '#include "m.h"\nvoid f(void) { colour(); }\n', 'm.h': '«|#define colours 1»\n' },
+    options: '-std=gnu99',
+    only: 'gcc',
+  },
+  {
+    name: 'a fall-through comment',
+    files: source(FALLS('    /* «fall through|go on» */')),
+    options: '-Wextra',
+    only: 'gcc',
+  },
+  {
+    name: 'any comment before a label',
+    files: source(FALLS('    «/* x */|»')),
+    options: '-Wimplicit-fallthrough=1',
+    only: 'gcc',
+  },
+  {
+    name: 'a directive after a fall-through comment',
+    files: source(FALLS('    /* fall through */\n«|#undef X»')),
+    options: '-Wextra',
+    only: 'gcc',
+  },
+  { name: 'a nested comment', files: api('/* «a|/*» */\n'), options: '-Wall' },
+  { name: 'a trigraph in a comment', files: api('/* «a|??/»\n */\n'), options: '-Wall', only: 'gcc' },
+  { name: 'a bidirectional character', files: api('/* «a|\xe2\x80\xae» */\n'), only: 'gcc' },
+  {
+    name: 'a line comment in C90',
+    files: source('int n; «/* a */|// a»\n'),
+    options: '-std=gnu89 -pedantic',
+    only: 'gcc',
+  },
+  {
+    name: 'a documentation comment',
+    files: api('/** @param «a|b» c */\nint g(int a);\n'),
+    options: '-Wdocumentation',
+    only: 'clang',
+  },
+  {
+    name: 'a documentation comment after a pragma',
+    files: api('#pragma clang diagnostic warning "-Wdocumentation"\n/** @param «a|b» c */\nint g(int a);\n'),
+    only: 'clang',
+  },
+  { name: 'an undefined macro in a condition', files: api('#if «0|UNDEFINED»\n#endif\n'), options: '-Wundef' },
+  {
+    name: 'the same after a pragma',
+    files: api('#pragma GCC diagnostic error "-Wundef"\n#if «0|UNDEFINED»\n#endif\n'),
+  },
+  { name: 'a Unicode space in an unused macro', files: api('#define U «|\xc2\xa0»1\n'), only: 'clang' },
+  { name: 'a placeholder in an unused macro', files: api('#define U «1|<#a#>»\n'), only: 'clang' },
+  { name: 'a new #warning', files: api('«|#warning new»\n') },
+  { name: 'a comment in #warning', files: api('#warning see /* «a|b» */\n'), only: 'clang' },
+  {
+    name: 'an unused macro that is warned of',
+    files: source('«|#define UNUSED»\nint n;\n'),
+    options: '-Wunused-macros',
+  },
+  { name: 'a missing include directory', files: api(''), options: '-Wmissing-include-dirs «|-Inone»', only: 'gcc' },
+  { name: 'an option for the linker', files: api(''), options: '«|-L.»', only: 'clang' },
+  { name: 'indentation', files: source(`${IF_BODY}«|  »  g();\n}\n`), options: '-Wall' },
+  {
+    name: 'a directive that excuses indentation',
+    files: source(`${IF_BODY}«#undef X|»\n    g();\n}\n`),
+    options: '-Wall',
+  },
+  {
+    name: 'a comment that excuses indentation',
+    files: source(`${IF_BODY}«|    »/* a */\n    g();\n}\n`),
+    options: '-Wall',
+    only: 'gcc',
+  },
+  {
+    name: 'indentation within a macro',
+    files: source('void g(void);\n#define M \\\n  if (x) \\\n    g(); \\\n«|  »  g();\nvoid f(int x) {\n  M\n}\n'),
+    options: '-Wall',
+    only: 'gcc',
+  },
+  { name: 'a macro in place of a token', files: source('#define TWO 2\nint n = «TWO|2  » ^ 8;\n'), only: 'clang' },
+  {
+    name: 'a macro that is removed',
+    files: source('«#define x x|»\nint f(int x) { return x == x; }\n'),
+    options: '-Wall',
+    only: 'clang',
+  },
+  {
+    name: 'an empty macro before a semicolon',
+    files: source('#define NOTHING\nvoid f(int x) {\n  (void)x;\n#if «1|0»\n  NOTHING;\n#else\n  ;\n#endif\n}\n'),
+    options: '-Wextra-semi-stmt',
+    only: 'clang',
+  },
+  {
+    name: 'a macro in a pragma',
+    files: {
+      'a.c': '#include "n.h"\n#pragma pack(N)\nstruct s { char c; int i; };\nint n = sizeof(struct s);\n',
+      'n.h': '#define N «1|2»\n',
+    },
+    only: 'clang',
+  },
+  {
+    name: 'a system header that no longer is one',
+    files: { 'a.c': '#include <s.h>\n', 's/s.h': 'static inline void f(void) { int u; }\n' },
+    options: '-Wall «-isystem|-I»s',
+  },
+  {
+    name: 'a header that the assembler reads',
+    files: { 'a.c': '__asm__(".incbin \\"data.h\\"");\n', 'data.h': '/* «a|b» */\n' },
+  },
+  { name: 'a comment mark in a raw string', ...cxx('auto s = R"(" \n/* «a|b» */\n")";\n') },
+  { name: 'a comment mark after a digit separator', ...cxx('int n = 1\'0; auto s = "\' \\\n/* «a|b» */\\\n";\n') },
+  {
+    name: 'a comment in C90 that is none',
+    files: source('#define Q(x) #x\n#define S(x) Q(x)\n#define C // «a|b»\nconst char *s = S(C);\n'),
+    options: '-std=c89',
+    only: 'gcc',
+  },
+]
