@@ -60,7 +60,8 @@ export interface CcComponents extends ToolComponents {
   readonly implicitOptions: Pick<ImplicitOptions, 'plain' | 'withInputs'>
   readonly treePacker: Pick<TreePacker, 'pack' | 'packLocalOnly' | 'mayGoTo' | 'searchPathOf' | 'sharesDebugInfo'>
   readonly scannerChecks: ScannerChecks
-  readonly secondKeyAttempts: SecondKeyAttempts
+  /** Without it, compiles have no second keys. */
+  readonly secondKeyAttempts?: SecondKeyAttempts | undefined
   readonly precompiled: Pick<PrecompiledHeaders, 'store' | 'expect'>
   /** Undefined where there is no observer. */
   readonly observing?: CcObserving | undefined

@@ -29,7 +29,6 @@ import { CC } from '../../../src/tools/cc/definition.ts'
 import { PrecompiledHeaders } from '../../../src/tools/cc/keys/precompiled-headers.ts'
 import { ScannerChecks } from '../../../src/tools/cc/plans/scanner-checks.ts'
 import type { PackedTree } from '../../../src/tools/cc/plans/tree-packer.ts'
-import { SecondKeyAttempts } from '../../../src/tools/cc/second-keys/attempts.ts'
 import { reasonText } from '../../../src/tools/reasons.ts'
 import { namedPaths } from '../../../src/tools/registry.ts'
 import { MemoryFiles } from '../base/memory-files.ts'
@@ -204,7 +203,6 @@ export function agentBench({
     treeFiles,
     table,
     scannerChecks: new ScannerChecks({ clock, log: silentLog, file: { read: () => undefined, write: async () => {} } }),
-    secondKeyAttempts: new SecondKeyAttempts(1),
     innerCalls: new InnerCalls({ random: systemRandom, privacy: { ofJob: (job) => components.privacy.ofJob(job) } }),
     pendingOutputs: new PendingOutputs({ files: treeFiles }),
     cache,

@@ -18,6 +18,7 @@ import { relocatedForm } from '../keys/project-location.ts'
 import type { QueriedCompile } from '../plans/input-queries.ts'
 import type { ResultCheck } from '../plans/result-check.ts'
 import type { PackedTree } from '../plans/tree-packer.ts'
+import type { SecondKeyAttempts } from './attempts.ts'
 import { dependencyArguments, keyArguments, keyRules } from './key-rules.ts'
 import {
   adaptedResult,
@@ -40,13 +41,16 @@ export interface SecondKeysInit extends QueriedCompile {
 /** Undefined if a compile's options or inputs allow none. */
 export function secondKeysOf(components: CcComponents, init: SecondKeysInit): SecondKeys | undefined {
   const { invocation, toolchain, tree, key, description } = init
-  const rules = keyRules(invocation, toolchain.target)
-  if (rules === undefined || tree.assemblesFiles || description.usesTimestamp) return undefined
+  const { secondKeyAttempts } = components
+  const rules = secondKeyAttempts && keyRules(invocation, toolchain.target)
+  if (secondKeyAttempts === undefined || rules === undefined || tree.assemblesFiles || description.usesTimestamp)
+    return undefined
   const { files, nonHeaders } = Tree.of(description.tree)
   if (nonHeaders.some(({ path }) => isPrecompiledName(path))) return undefined
   const sources = { files, contents: tree.shipment.contents }
   const rename = description.root === undefined ? asItIs : withoutRoot(description.root)
-  return new CompileSecondKeys(components, init, { key, description, invocation, rules, sources, rename })
+  const compile = { key, description, invocation, rules, sources, rename }
+  return new CompileSecondKeys(components, secondKeyAttempts, init, compile)
 }
 
 const asItIs = (path: string) => path
@@ -68,6 +72,7 @@ interface Candidate {
  */
 class CompileSecondKeys implements SecondKeys {
   readonly #components: CcComponents
+  readonly #attempts: SecondKeyAttempts
   readonly #init: SecondKeysInit
   readonly #compile: KeyedCompile
   readonly #args = lazy(() => keyArguments(this.#init.invocation))
@@ -78,8 +83,9 @@ class CompileSecondKeys implements SecondKeys {
   /** The key that the last lookup came from. */
   #tried: Candidate | undefined
 
-  constructor(components: CcComponents, init: SecondKeysInit, compile: KeyedCompile) {
+  constructor(components: CcComponents, attempts: SecondKeyAttempts, init: SecondKeysInit, compile: KeyedCompile) {
     this.#components = components
+    this.#attempts = attempts
     this.#init = init
     this.#compile = compile
   }
@@ -91,7 +97,7 @@ class CompileSecondKeys implements SecondKeys {
 
   async *lookups(manifests: Manifests, hasPeers: boolean): AsyncIterable<Lookup> {
     const { call } = this.#init
-    const attempts = this.#components.secondKeyAttempts.of(call.options.build)
+    const attempts = this.#attempts.of(call.options.build)
     const { sources, keys } = attempts
     const isLocal = !isTypedByUser(call) && !sources.asks()
     const isMarked = (await manifests.find({ key: this.#marker(), name: NAME, isLocal })) !== undefined
@@ -155,7 +161,7 @@ class CompileSecondKeys implements SecondKeys {
     const { launcher, guess } = this.#init.call
     const closed = launcher?.closed ?? guess?.cancelled
     if (closed === undefined) return
-    const turn = await slotFor(launcher ?? { closed }, this.#components.secondKeyAttempts.turns)
+    const turn = await slotFor(launcher ?? { closed }, this.#attempts.turns)
     try {
       if (isWorthIt()) await this.#preprocess()
     } finally {
@@ -164,7 +170,7 @@ class CompileSecondKeys implements SecondKeys {
   }
 
   async #preprocess(): Promise<void> {
-    const { texts } = this.#components.secondKeyAttempts
+    const { texts } = this.#attempts
     const { call, check, key, invocation } = this.#init
     const name = sha256([key, call.hello.cwd, ...invocation.args].join('\0'))
     const text = texts.get(name)?.text ?? (await preprocessForKeys(this.#components, call, this.#compile, check))
