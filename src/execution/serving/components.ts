@@ -6,8 +6,10 @@ import type { Logger } from '../../base/log.ts'
 import type { ToolName } from '../../base/programs/tool-names.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
+import type { ActionKey } from '../../cache/digest.ts'
 import type { RecentManifests } from '../../cache/manifests.ts'
 import type { PreviousActions } from '../../cache/previous-actions.ts'
+import type { Sharing } from '../../cache/sharing.ts'
 import type { Finished, Job, OutputMemory, Result } from '../../contract/action.ts'
 import type { CallJob } from '../../contract/tool.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -16,10 +18,10 @@ import type { Dispatcher } from '../../scheduler/placing/dispatcher.ts'
 import type { JobCosts, JobMemory } from '../../scheduler/placing/job-costs.ts'
 import type { RelativeSpeeds } from '../../scheduler/placing/relative-speeds.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
+import type { LauncherHello } from '../calls/launcher-connection.ts'
 import type { NamedPathsOf } from '../calls/named-paths.ts'
 import type { Privacy } from '../privacy/privacy.ts'
 import type { RemoteCompile } from '../remote/remote-compile.ts'
-import type { StoredCall } from './idle-keys.ts'
 import type { InnerCalls } from './inner-calls.ts'
 import type { JobDestinations } from './job-destinations.ts'
 import type { LookupThrottle } from './lookup-throttle.ts'
@@ -81,6 +83,15 @@ export interface ServingComponents {
   /** A new path for a file that no other user can read, whatever its mode. */
   readonly temporaryFile: (extension: string) => string
   readonly treeFiles: Pick<SyncFiles, 'stat' | 'lstat' | 'read' | 'clocks'>
+}
+
+/** A call whose result has been stored without all of its second keys. */
+export interface StoredCall {
+  readonly key: ActionKey
+  readonly hello: LauncherHello
+  readonly sharing: Sharing
+  readonly isPrivate: boolean
+  readonly replaces: boolean
 }
 
 /** Checks the results of peers: a sample in idle time, and all of them under `--verify`. */

@@ -7,10 +7,10 @@ import type { Lease } from '../../scheduler/placing/dispatcher.ts'
 import { BufferedLauncher } from '../calls/buffered-launcher.ts'
 import type { LauncherConnection } from '../calls/launcher-connection.ts'
 import type { ServingComponents } from './components.ts'
-import type { Search } from './look-up.ts'
 import { actionFor, placementOf } from './placement.ts'
 import { overdueMs, type Runner, raceOverdue } from './race.ts'
 import { runLocally } from './run-locally.ts'
+import type { Search } from './search.ts'
 import { awaitAnswer, sendToPeer } from './send-to-peer.ts'
 
 type End = Result | LocalResult | Declined

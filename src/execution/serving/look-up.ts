@@ -1,33 +1,15 @@
 import { messageOf } from '../../base/errors.ts'
-import type { ActionKey } from '../../cache/digest.ts'
 import { WITH_REPLICAS } from '../../cache/sharing.ts'
-import type { Action, ActionIdentity, Job, OutputMemory, Result } from '../../contract/action.ts'
+import type { Action, ActionIdentity, Job, Result } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Lease } from '../../scheduler/placing/dispatcher.ts'
 import { releasedOnSuspension } from '../calls/suspension.ts'
 import type { ServingComponents } from './components.ts'
-import { beginExplanation, type Explanation } from './explain-miss.ts'
+import { beginExplanation } from './explain-miss.ts'
 import { findResult, type Hit, type Miss } from './find-result.ts'
 import { actionFor, type Placing, placementOf } from './placement.ts'
+import type { Search } from './search.ts'
 import { store } from './store.ts'
-
-/** What a lookup has found, and what the job holds from then until its result is stored. */
-export interface Search extends Placing {
-  /** The job's action, with the identity under which it was looked up, and with what a replica should do with its result. */
-  readonly action: Action
-  /** Undefined if the job does not use the cache. */
-  readonly key?: ActionKey
-  readonly hit?: Result
-  readonly isMiss?: boolean
-  readonly explanation?: Explanation | undefined
-  /** `overrules`: with --no-cache or --recache, a new result overrules a different one. */
-  readonly newResult?: 'stored' | 'overrules' | undefined
-  /** A slot on the key's replica, which is asked for the result and to compile it in one request. */
-  readonly lease?: Lease | undefined
-  readonly memory?: OutputMemory | undefined
-  /** Ends the wait of others for the same action, who then find its result or learn that there is none. */
-  endAfter(stored: Promise<unknown> | undefined): void
-}
 
 export interface LookUpInit extends Placing {
   /** Set if a guess has done the lookup, and would now be found instead. */

@@ -13,7 +13,7 @@ import { captureRun, inspected } from './captured-run.ts'
 import type { ServingComponents } from './components.ts'
 import type { OpenSteps } from './inner-calls.ts'
 import type { JobDestinations } from './job-destinations.ts'
-import type { Search } from './look-up.ts'
+import type { Search } from './search.ts'
 import { Transcript } from './transcript.ts'
 
 type Why = Pick<Declined, 'reason' | 'cause' | 'answer' | 'from' | 'alternative'>

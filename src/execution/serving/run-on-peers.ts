@@ -11,9 +11,9 @@ import type { Assignment, Lease } from '../../scheduler/placing/dispatcher.ts'
 import { releasedOnSuspension } from '../calls/suspension.ts'
 import type { ServingComponents } from './components.ts'
 import { hedge } from './hedging.ts'
-import type { Search } from './look-up.ts'
 import { hasInstalledSource } from './peer-refusals.ts'
 import { actionFor, placementOf } from './placement.ts'
+import type { Search } from './search.ts'
 import { isBusy } from './send-to-peer.ts'
 
 /**

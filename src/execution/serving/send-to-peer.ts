@@ -7,9 +7,9 @@ import type { Lease } from '../../scheduler/placing/dispatcher.ts'
 import { RemoteError, type RemoteResult } from '../remote/remote-result.ts'
 import type { Shipment } from '../remote/shipment.ts'
 import type { ServingComponents } from './components.ts'
-import type { Search } from './look-up.ts'
 import { hasInstalledSource } from './peer-refusals.ts'
 import { actionFor } from './placement.ts'
+import type { Search } from './search.ts'
 
 /** Sends a job to the peer of a lease, once, and learns from the answer what the peer and the action are like. */
 export async function sendToPeer(

@@ -4,10 +4,11 @@ import type { ServingComponents } from './components.ts'
 import { type DeliveryComponents, deliver, withhold } from './deliver.ts'
 import { explainMiss } from './explain-miss.ts'
 import { destinationsOf, type JobDestinations } from './job-destinations.ts'
-import { lookUp, type Search } from './look-up.ts'
+import { lookUp } from './look-up.ts'
 import type { Placing } from './placement.ts'
 import { runLocally, runUncaptured } from './run-locally.ts'
 import { runOnPeers } from './run-on-peers.ts'
+import type { Search } from './search.ts'
 import { checkResult, storeResult } from './store.ts'
 
 export type ServeComponents = ServingComponents & DeliveryComponents & { readonly lookAhead?: LookAhead | undefined }

@@ -18,7 +18,7 @@ import type {
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { JobPlace } from '../calls/job-log.ts'
 import type { ServingComponents } from './components.ts'
-import type { Search } from './look-up.ts'
+import type { Search } from './search.ts'
 import { storeSecondKeys } from './second-keys.ts'
 
 /** A result, with what is known about storing it. */

@@ -14,7 +14,7 @@ import { jobOf } from '../../execution/planning/job.ts'
 import { type FileNames, fileFinder } from '../../execution/privacy/scanned-files.ts'
 import type { TreeShipment } from '../../execution/remote/shipment.ts'
 import type { ServingComponents } from '../../execution/serving/components.ts'
-import type { Search } from '../../execution/serving/look-up.ts'
+import type { Search } from '../../execution/serving/search.ts'
 import { canStore, store } from '../../execution/serving/store.ts'
 
 /** A call that no launcher has made yet, with its plan. */

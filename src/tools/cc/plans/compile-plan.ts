@@ -80,7 +80,8 @@ export async function planCompile(
   const isUnshared = !components
     .peers()
     .some((peer) => peer.announcement.toolchains.some(({ id }) => id === toolchain.id))
-  const checksFirst = isTypedByUser(call) // A script may edit a source right after it.
+  // If a script edits a source right after it, only a second key can still find the result.
+  const checksFirst = isUnshared && isTypedByUser(call) && identity?.secondKeys?.() !== undefined
   const policy: Policy = {
     where: 'any',
     priority: 'build',

@@ -1,8 +1,19 @@
 import { Slots } from '../../../base/async/slots.ts'
 import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../../base/collections/memoize.ts'
+import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { LookupThrottle } from '../../../execution/serving/lookup-throttle.ts'
-import type { PreprocessedCompile } from './text-keys.ts'
+
+/** What a run of the preprocessor has shown of a compile. */
+export interface PreprocessedCompile {
+  /** Of its text, with the numbers of the lines. Undefined if the object cannot have any. */
+  readonly exact: Sha256Hex | undefined
+  /** Without them. Undefined if they may have any effect. */
+  readonly movable: Sha256Hex | undefined
+  readonly positions: ReadonlyMap<string, Sha256Hex>
+  readonly macros: Sha256Hex
+  readonly dependencies: Uint8Array | undefined
+}
 
 /** Whether second keys have been worth their cost in one build. */
 export interface BuildAttempts {
@@ -24,7 +35,7 @@ export class SecondKeyAttempts {
   /** A call decides whether to preprocess when its turn has come, and so knows how those before it have fared. */
   readonly turns: Slots
   /** A guess and the build's own call share one run of the preprocessor. */
-  readonly texts = lruCache<string, { readonly text: PreprocessedCompile | undefined }>(TEXTS_MAX)
+  readonly texts = lruCache<string, PreprocessedCompile>(TEXTS_MAX)
   readonly #builds = lruCache<string, BuildAttempts>(BUILDS_MAX)
 
   constructor(cores: number) {

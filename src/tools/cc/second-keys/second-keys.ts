@@ -18,7 +18,7 @@ import { relocatedForm } from '../keys/project-location.ts'
 import type { QueriedCompile } from '../plans/input-queries.ts'
 import type { ResultCheck } from '../plans/result-check.ts'
 import type { PackedTree } from '../plans/tree-packer.ts'
-import type { SecondKeyAttempts } from './attempts.ts'
+import type { PreprocessedCompile, SecondKeyAttempts } from './attempts.ts'
 import { dependencyArguments, keyArguments, keyRules } from './key-rules.ts'
 import {
   adaptedResult,
@@ -28,7 +28,7 @@ import {
   SECOND_MANIFEST_MAX_BYTES,
 } from './manifest.ts'
 import { digestWithoutComments } from './source-digest.ts'
-import { type PreprocessedCompile, preprocessForKeys } from './text-keys.ts'
+import { preprocessForKeys } from './text-keys.ts'
 
 export interface SecondKeysInit extends QueriedCompile {
   readonly tree: PackedTree
@@ -173,8 +173,8 @@ class CompileSecondKeys implements SecondKeys {
     const { texts } = this.#attempts
     const { call, check, key, invocation } = this.#init
     const name = sha256([key, call.hello.cwd, ...invocation.args].join('\0'))
-    const text = texts.get(name)?.text ?? (await preprocessForKeys(this.#components, call, this.#compile, check))
-    if (text !== undefined) texts.set(name, { text })
+    const text = texts.get(name) ?? (await preprocessForKeys(this.#components, call, this.#compile, check))
+    if (text !== undefined) texts.set(name, text)
     this.#ofText = text === undefined ? [] : this.#candidatesOf(text)
   }
 

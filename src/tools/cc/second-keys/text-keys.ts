@@ -1,6 +1,6 @@
 import { unlink } from 'node:fs'
 import { asBuffer } from '../../../base/data/bytes.ts'
-import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
+import { sha256 } from '../../../base/data/digest.ts'
 import { SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import { fileFinder } from '../../../execution/privacy/scanned-files.ts'
@@ -12,20 +12,10 @@ import { preprocessorArgs } from '../plans/input-queries.ts'
 import { runCompiler } from '../plans/local-preprocessor.ts'
 import type { ResultCheck } from '../plans/result-check.ts'
 import { hiddenFromText } from '../preprocessed/hidden-from-text.ts'
+import type { PreprocessedCompile } from './attempts.ts'
 import { hasUnclearPragma, isColourOption, usesPositions } from './key-rules.ts'
 import type { KeyedCompile } from './manifest.ts'
 import { textDigest } from './text-digest.ts'
-
-/** What a run of the preprocessor has shown of a compile. */
-export interface PreprocessedCompile {
-  /** Of its text, with the numbers of the lines. Undefined if the object cannot have any. */
-  readonly exact: Sha256Hex | undefined
-  /** Without them. Undefined if they may have any effect. */
-  readonly movable: Sha256Hex | undefined
-  readonly positions: ReadonlyMap<string, Sha256Hex>
-  readonly macros: Sha256Hex
-  readonly dependencies: Uint8Array | undefined
-}
 
 /** Beyond this, gcc may run out of numbers for source locations, at a point that depends on every line. */
 const TEXT_MAX_BYTES = 16 * 1024 * 1024

@@ -1,28 +1,18 @@
 import { sha256 } from '../../base/data/digest.ts'
 import { messageOf } from '../../base/errors.ts'
 import { momentOf } from '../../cache/cacheable.ts'
-import type { ActionKey } from '../../cache/digest.ts'
-import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
+import { NOT_SHARED } from '../../cache/sharing.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import { callOf, type RunForGuess } from '../calls/call.ts'
-import type { LauncherHello } from '../calls/launcher-connection.ts'
-import type { PlanningComponents } from '../planning/components.ts'
-import { jobOf } from '../planning/job.ts'
-import { type SecondKeyComponents, storeSecondKeys } from './second-keys.ts'
+import type { StoredCall } from '../serving/components.ts'
+import { type SecondKeyComponents, storeSecondKeys } from '../serving/second-keys.ts'
+import type { PlanningComponents } from './components.ts'
+import { jobOf } from './job.ts'
 
 export interface IdleKeysComponents extends Omit<PlanningComponents, keyof SecondKeyComponents>, SecondKeyComponents {
   readonly quiet: Pick<QuietTimes, 'wait'>
   /** Runs a program at the lowest priority. */
   readonly runInBackground: RunForGuess
-}
-
-/** A call whose result has been stored without all of its second keys. */
-export interface StoredCall {
-  readonly key: ActionKey
-  readonly hello: LauncherHello
-  readonly sharing: Sharing
-  readonly isPrivate: boolean
-  readonly replaces: boolean
 }
 
 /** More compiles than most builds have. Beyond it, the oldest get their keys in their next miss. */
