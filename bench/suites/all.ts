@@ -7,6 +7,7 @@ import { commandsSuite } from './commands.ts'
 import { cudaSuite } from './cuda.ts'
 import { DESK_SUITES } from './desk.ts'
 import { FIRST_HITS_SUITES } from './first-hits.ts'
+import { historiesSuite } from './histories.ts'
 import { kernelSuite } from './kernel.ts'
 import { cmakeSuite, largerCmakeSuite, redisSuite, serialSuite } from './main-suites.ts'
 import { memory } from './memory.ts'
@@ -28,6 +29,7 @@ export const OTHER_SUITES: readonly Suite[] = [
   singleFile,
   sending,
   warmRebuild,
+  historiesSuite,
   noPeers,
   buildStartSuite,
   memory,
