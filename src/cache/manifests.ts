@@ -46,9 +46,17 @@ export interface Manifests {
   find(manifest: Omit<Manifest, 'bytes'> & { readonly isLocal: boolean }): Promise<Uint8Array | undefined>
 }
 
-/** A manifest that goes under the first of these keys that is free. With only one key, an earlier manifest stays. */
-export interface SecondKeyManifest extends Omit<Manifest, 'key'> {
-  readonly keys: readonly ActionKey[]
+/** Replicas keep the first manifest of a key, so a second key has several places for manifests. */
+export interface ManifestPlaces {
+  /** A new manifest takes the first that is free. */
+  readonly sharedKeys: readonly ActionKey[]
+  /** For a private manifest, or the latest if no other place is free. No other machine learns of it, or of where it leads. */
+  readonly localKey: ActionKey
+}
+
+export interface SecondKeyManifest extends Omit<Manifest, 'key'>, ManifestPlaces {
+  /** Set if it is the same for every result. */
+  readonly isConstant?: boolean
 }
 
 /** Keys that stay the same when an action's inputs change without effect. Each leads to a result through a manifest. */

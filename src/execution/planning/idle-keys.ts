@@ -78,6 +78,6 @@ export class IdleKeys {
     await secondKeys.complete()
     const job = jobOf(call, planned)
     const staysHere = isPrivate || privacy.ofJob(job) !== undefined
-    await storeSecondKeys(components, job, { sharing }, secondKeys, { ...result, isPrivate: staysHere, replaces })
+    await storeSecondKeys(components, job, sharing, secondKeys, { ...result, isPrivate: staysHere, replaces })
   }
 }

@@ -149,7 +149,7 @@ export async function store(
     await put(manifest.key, { ...leading, replaces }, 0)
   }
   const secondKeys = alternative ? undefined : own?.secondKeys?.()
-  if (secondKeys !== undefined) await storeSecondKeys(components, job, to, secondKeys, { ...result, isPrivate })
+  if (secondKeys !== undefined) await storeSecondKeys(components, job, to.sharing, secondKeys, { ...result, isPrivate })
   if (secondKeys?.isComplete === false)
     idleKeys?.add({ key, hello: job.call.hello, sharing: to.sharing, isPrivate, replaces })
   await storing

@@ -63,6 +63,8 @@ export const WITHOUT_EFFECT: readonly Change[] = [
   { name: 'a macro in C++', ...cxx('#include <utility>\n«|#define X\n»std::pair<int, int> p;\n'), options: '-O2' },
 ]
 
+const SHIFTS = '#define M(x) ((x) << 40)\n'
+const PACKED = 'struct s { char c; int i; };\nint n = sizeof(struct s);\n'
 const IF_BODY = 'void g(void);\nvoid f(int x) {\n  if (x)\n    g();\n'
 const FALLS = (comment: string) =>
   `void g(void);\nvoid f(int x) {\n  switch (x) {\n  case 1:\n    g();\n${comment}\n  case 2:\n    g();\n  }\n}\n`
@@ -230,5 +232,85 @@ export const WITH_EFFECT: readonly Change[] = [
     files: source('#define Q(x) #x\n#define S(x) Q(x)\n#define C // «a|b»\nconst char *s = S(C);\n'),
     options: '-std=c89',
     only: 'gcc',
+  },
+  {
+    name: 'a line in compressed debug information',
+    files: api('«|\n»'),
+    options: '-g -Wa,--compress-debug-sections',
+    only: 'gcc',
+  },
+  {
+    name: 'a line in a stack frame',
+    files: api('«|\n»void g(int *);\nstatic void h(void) { int v; g(&v); }\nvoid (*p)(void) = h;\n'),
+    options: '-fsanitize=address',
+    only: 'gcc',
+  },
+  {
+    name: 'a comment for eBPF',
+    files: source('int f(int x) {\n  return x + 1; // «one|two»\n}\n'),
+    options: '-target bpf -O2 -g',
+    only: 'clang',
+  },
+  {
+    name: 'a pragma that makes a system macro',
+    ...cxx('#include "m.h"\nint f(long x) { return M(x); }\n', {
+      'm.h': '«#pragma GCC system_header|»\n#define M(x) ((int)(x))\n',
+    }),
+    options: '-Wold-style-cast -Werror',
+    only: 'clang',
+  },
+  {
+    name: 'the path of a macro in a message',
+    files: { 'a.c': '#include "m.h"\nint f(int x) { return M(x); }\n', 'inc/m.h': SHIFTS },
+    options: '-I«inc|./inc»',
+  },
+  {
+    name: 'the file that has included a macro in a message',
+    files: {
+      'a.c': '#include "x.h"\n#include "m.h"\nint f(int x) { return M(x); }\n',
+      'x.h': '«|#include "m.h"»\n',
+      'm.h': `#pragma once\n${SHIFTS}`,
+    },
+    only: 'gcc',
+  },
+  {
+    name: 'the macro `bool`',
+    files: source('«|#include <stdbool.h>»\nint f(_Bool *p) { return *p; }\n'),
+    options: '-fsanitize=undefined',
+    only: 'clang',
+  },
+  {
+    name: 'a branch that a declaration decides',
+    files: source(
+      'static int abs;\n#if __has_builtin(abs)\nint a = 1;\n#else\nint a = «2|3»;\n#endif\nint *p = &abs;\n',
+    ),
+    options: '-w',
+    only: 'gcc',
+  },
+  {
+    name: 'a macro that is restored for a pragma',
+    files: source(
+      `#define N 1\n#pragma push_macro("N")\n#undef N\n#define N 2\n#ifdef POP\n#pragma pop_macro("N")\n#endif\n#pragma pack(N)\n${PACKED}`,
+    ),
+    options: '«|-DPOP»',
+    only: 'clang',
+  },
+  { name: 'a line in a pragma', files: source(`«|\n»#pragma pack(__LINE__)\n${PACKED}`), only: 'clang' },
+  {
+    name: 'a macro that only a system header uses',
+    files: {
+      'a.c': '#include "m.h"\n#include <s.h>\nint f(int x) { return h(x); }\n',
+      'm.h': '«|#define g(x) g(x)»\n',
+      's/s.h': 'int g(int);\nstatic inline int h(int a) { return g(a + 1); }\n',
+    },
+    options: '-g -isystem s',
+    only: 'clang',
+  },
+  {
+    name: 'the name of a conversion to a lambda',
+    ...cxx(
+      'int n;\ntemplate <class T> struct S { operator T *() { n = sizeof __func__; return 0; } };\n«|\n\n\n\n\n\n\n\n\n»auto l = [] {};\ndecltype(l) *p = S<decltype(l)>();\n',
+    ),
+    only: 'clang',
   },
 ]

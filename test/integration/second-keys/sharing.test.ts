@@ -78,6 +78,15 @@ test('a private result stays on its machine, where it is still found', { skip },
   assert.equal((await project.compile(COMMAND, ['--no-remote'])).job.cache, 'local')
 })
 
+test('a private compile of a source does not keep its later keys from being shared', { skip }, async (t) => {
+  const [first, second, archive] = [await startNode(t, 'first'), await startNode(t, 'second'), join(folder, 'later')]
+  await built(first, { ...files('one'), 'a.c': 'int secret;\n' }, ['--no-remote'])
+  await built(first, files('one'))
+  await mustRun([HG, 'cache', 'export', archive], { env: first.env })
+  await mustRun([HG, 'cache', 'import', archive], { env: second.env })
+  assert.ok((await jobAfter(second, files('two'))).noEffect)
+})
+
 test('`hg why` and `hg stats` say that a change had no effect, and --verify checks it', { skip }, async (t) => {
   const node = await startNode(t, 'alone')
   const { project } = await built(node, files('one'))

@@ -1,5 +1,6 @@
 import { oncePerObject } from '../../../base/collections/memoize.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
+import { targetOf } from '../calls/call-target.ts'
 import type { ClassifiedOption, CompileInvocation } from '../calls/invocation.ts'
 import { argsOf } from '../calls/shared-options.ts'
 import { FAMILIES } from '../families/families.ts'
@@ -13,10 +14,8 @@ export interface KeyRules {
   readonly ignoresComments: boolean
   /** All that does not reach the compiler proper, so that the key can be made from preprocessed text. */
   readonly mayUseText: boolean
-  /** Whether the object may have the line numbers of the files that it names, and their checksums. */
-  readonly recordsPositions: boolean
   readonly hasDebugInfo: boolean
-  /** Whether the language can tell a line number in other ways than through a macro or a builtin. */
+  /** Whether the object may have line numbers without the names of their files. */
   readonly computesPositions: boolean
   /** Whether a warning may depend on what lies between two lines of code. */
   readonly countsGaps: boolean
@@ -31,6 +30,8 @@ export function keyRules(invocation: CompileInvocation, target: string): KeyRule
     return undefined
   const isUnusual = needsTree !== undefined && !SANITIZER.test(treeCause) // Their lists are in the input tree.
   if (isUnusual || extraInputs.length > 0 || specs !== undefined || environment !== undefined) return undefined
+  // The debug information of eBPF quotes the source's lines.
+  if (targetOf(argsOf(options), target)?.startsWith('bpf')) return undefined
   return args.filter((arg) => /^-(?:o|-output)/.test(arg)).length > 1 ? undefined : rulesOf(options)
 }
 
@@ -42,9 +43,8 @@ const rulesOf = oncePerObject((options: readonly ClassifiedOption[]): KeyRules =
   return {
     ignoresComments: readsOnlyCode && !lacksLineComments,
     mayUseText: readsOnlyCode && !has(READS_MORE_THAN_TEXT) && options.every(({ trait }) => trait !== 'macro-debug'),
-    recordsPositions: hasDebugInfo || has(/^-fsanitize/),
     hasDebugInfo,
-    computesPositions: has(/^--?std=\w+\+\+(?!98|0[3x]|1\w|2[0-3ab])/), // Contracts and reflection.
+    computesPositions: has(/^-fsanitize|^--?std=\w+\+\+(?!98|0[3x]|1\w|2[0-3ab])/), // C++26 has contracts and reflection.
     countsGaps: has(/^-W(?:error=)?(?:all|extra|most|misleading-indentation|implicit-fallthrough.*)?$/),
     lacksLineComments,
   }
@@ -115,9 +115,12 @@ export function hasUnclearPragma(text: string): boolean {
 const POSITION_BUILTIN = /__builtin_(?:LINE|COLUMN|source_location|FUNCSIG|dump_struct)\b|\b__FUNCSIG__\b/
 /** clang names lambdas and unnamed types by their positions. What `assert` passes on is in the object, where it is found. */
 const FUNCTION_NAME = /__PRETTY_FUNCTION__(?<!", \d+, __extension__ __PRETTY_FUNCTION__)|__builtin_FUNCTION\b/
+/** The same in the name of a conversion function. */
+const SHORT_FUNCTION_NAME = /\b__(?:func|FUNCTION)__\b(?<!__assert_rtn\(__func__)/
 
 /** Whether preprocessed text may compute with the positions of its tokens. */
-export function usesPositions(text: string, family: CompilerFamily): boolean {
-  const patterns = [POSITION_BUILTIN, ...(FAMILIES[family].outputs.namesTypesByPosition ? [FUNCTION_NAME] : [])]
+export function usesPositions(text: string, { family, language }: CompileInvocation): boolean {
+  const names = [FUNCTION_NAME, ...(language === 'c++' ? [SHORT_FUNCTION_NAME] : [])]
+  const patterns = [POSITION_BUILTIN, ...(FAMILIES[family].outputs.namesTypesByPosition ? names : [])]
   return patterns.some((pattern) => pattern.test(text) && pattern.test(text.replace(/^#define .*/gm, '')))
 }

@@ -9,6 +9,7 @@ import { added, bytesUpTo, fields, list, type Shaped, text } from '../../../base
 import { baseName } from '../../../base/paths/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { ActionKey } from '../../../cache/digest.ts'
+import { decompressedSections } from '../../../toolchain/formats/elf.ts'
 import { debugSections } from '../../../toolchain/formats/object-formats.ts'
 import { movedBytes, movedOutputs } from '../../shared/path-map.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
@@ -139,7 +140,7 @@ function hasSamePositions(compile: KeyedCompile, encoded: Uint8Array, object: ()
   const before = decodeRecords(encoded)
   const moved = [...positions].filter(([name, digest]) => before.get(idOf(name)) !== digest.slice(0, VALUE_DIGITS))
   if (moved.length === 0) return true
-  const bytes = object()
+  const parts = partsOf(object())
   // A prefix map may rename the file itself.
   const mappedNames = prefixMaps(invocation.options).flatMap(({ from }) =>
     from === description.root || from.endsWith('/') ? [] : baseName(from),
@@ -147,8 +148,18 @@ function hasSamePositions(compile: KeyedCompile, encoded: Uint8Array, object: ()
   return moved.every(([path]) => {
     const name = searchableName(path)
     const isRenamed = mappedNames.some((start) => name.startsWith(start))
-    return name !== '' && !isRenamed && !bytes.includes(rules.recordsPositions ? name : `${name}:`)
+    return (
+      name !== '' &&
+      !isRenamed &&
+      parts?.some((part) => part.includes(rules.hasDebugInfo ? name : `${name}:`)) === false
+    )
   })
+}
+
+/** An object, and the contents of its compressed sections. Undefined if those cannot be read. */
+function partsOf(object: Buffer): readonly Buffer[] | undefined {
+  const hidden = decompressedSections(object)
+  return hidden && [object, ...hidden.map(asBuffer)]
 }
 
 function mayHaveChecksums({ invocation, rules }: KeyedCompile): boolean {
@@ -180,6 +191,7 @@ function withChecksums(
   const changed = [...before].filter(([id, checksum]) => now.get(id) !== checksum)
   if (changed.length === 0) return 'same'
   const original = object()
+  if (partsOf(original)?.length !== 1) return undefined
   const patched = Buffer.from(original)
   const sections = debugSections(original).map(({ byteOffset, length }) => [byteOffset - original.byteOffset, length])
   let isPatched = false

@@ -1,5 +1,6 @@
 import { preprocessedFiles } from '../../../action/line-markers.ts'
 import { lineEnd } from './comments.ts'
+import type { FileFacts } from './file-facts.ts'
 import type { SourceLines } from './source-lines.ts'
 import type { MacroLine } from './used-macros.ts'
 
@@ -8,6 +9,7 @@ export interface OpenedFile {
   /** Its index in the input tree. */
   readonly index: number
   readonly isSystem: boolean
+  readonly facts: FileFacts
   /** Undefined if it counts as a whole. */
   readonly source: SourceLines | undefined
   /** The sections of `source` from which code was printed. */
@@ -34,6 +36,7 @@ export interface PrintedCode {
 export interface PrintedMacro extends MacroLine {
   readonly inclusion: Inclusion
   readonly line: number
+  readonly flags: string
 }
 
 /** Finds a file by the name in a line marker. Undefined if it is not in the input tree. */
@@ -78,6 +81,7 @@ export function readText(text: string, open: OpenFile): readonly (PrintedCode | 
         name,
         text: piece,
         line,
+        flags,
         isSystem: inclusion.file?.isSystem ?? inclusion.name === '<built-in>',
       })
     else if (inclusion.file === undefined) return undefined

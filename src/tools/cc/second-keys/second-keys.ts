@@ -3,11 +3,12 @@ import { Tree } from '../../../action/tree.ts'
 import { digestFiles } from '../../../action/tree-files.ts'
 import { lazy } from '../../../base/collections/memoize.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
+import { ifThere } from '../../../base/files/if-there.ts'
 import { absolutePath, isPrecompiledName } from '../../../base/paths/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { ActionKey } from '../../../cache/digest.ts'
 import type { Lookup } from '../../../cache/lookup.ts'
-import type { Manifests, SecondKeyManifest, SecondKeys } from '../../../cache/manifests.ts'
+import type { ManifestPlaces, Manifests, SecondKeyManifest, SecondKeys } from '../../../cache/manifests.ts'
 import { hasOtherView, isTypedByUser } from '../../../execution/calls/call.ts'
 import { slotFor } from '../../../execution/calls/suspension.ts'
 import { decodeAs } from '../../../protocols/cbor.ts'
@@ -55,14 +56,14 @@ export function secondKeysOf(components: CcComponents, init: SecondKeysInit): Se
 
 const asItIs = (path: string) => path
 
-/** Replicas keep the first manifest of a key. If its result is gone or does not fit, the next compile uses another key. */
-const SLOTS = [0, 1]
+/** If the result of the first manifest is gone or does not fit, the next compile has a place for its own. */
+const SHARED_MANIFESTS_MAX = 2
 const NAME = 'second key'
 const NO_FILES = Tree.of({ files: [] })
 
 /** One second key: the keys of its manifests, and what they have to fit. */
 interface Candidate {
-  readonly keys: readonly ActionKey[]
+  readonly places: ManifestPlaces
   readonly compile: KeyedCompile
 }
 
@@ -76,7 +77,9 @@ class CompileSecondKeys implements SecondKeys {
   readonly #init: SecondKeysInit
   readonly #compile: KeyedCompile
   readonly #args = lazy(() => keyArguments(this.#init.invocation))
-  readonly #marker = lazy(() => this.#keyOf('source', { args: this.#args().compiling, date: undefined }, sha256('')))
+  readonly #marker = lazy(() =>
+    placesOf(this.#keyOf('source', { args: this.#args().compiling, date: undefined }, sha256('')), 1),
+  )
   readonly #ofFiles = lazy(() => this.#candidateOfFiles())
   /** Undefined until the preprocessor has run. */
   #ofText: readonly Candidate[] | undefined
@@ -100,7 +103,7 @@ class CompileSecondKeys implements SecondKeys {
     const attempts = this.#attempts.of(call.options.build)
     const { sources, keys } = attempts
     const isLocal = !isTypedByUser(call) && !sources.asks()
-    const isMarked = (await manifests.find({ key: this.#marker(), name: NAME, isLocal })) !== undefined
+    const isMarked = !(await manifestsAt(this.#marker(), manifests, isLocal).next()).done
     sources.note(isMarked)
     if (!isMarked && !hasPeers && (isTypedByUser(call) || attempts.firstCompiles-- > 0)) await this.complete()
     if (!isMarked) return
@@ -118,17 +121,17 @@ class CompileSecondKeys implements SecondKeys {
     }
   }
 
-  async *#lookupsOf(candidate: Candidate, { find }: Manifests, isLocal: boolean): AsyncIterable<Lookup> {
-    for (const key of candidate.keys) {
-      const bytes = await find({ key, name: NAME, isLocal })
-      const earlier = bytes && bytes.length <= SECOND_MANIFEST_MAX_BYTES && decodeAs(isSecondManifest, bytes)
-      if (!earlier) return
-      if (earlier.key === this.#compile.key) continue
+  async *#lookupsOf(candidate: Candidate, manifests: Manifests, staysHere: boolean): AsyncIterable<Lookup> {
+    for await (const { bytes, isLocal } of manifestsAt(candidate.places, manifests, staysHere)) {
+      const earlier = bytes.length <= SECOND_MANIFEST_MAX_BYTES ? decodeAs(isSecondManifest, bytes) : undefined
+      if (earlier === undefined || earlier.key === this.#compile.key) continue
       this.#tried = candidate
       yield {
         ...relocatedForm(earlier.site, earlier.outputs),
         key: earlier.key,
-        fromStored: (stored) => adaptedResult(candidate.compile, earlier, stored),
+        isLocal,
+        // A large object may have been evicted since it was found.
+        fromStored: (stored) => ifThere(() => adaptedResult(candidate.compile, earlier, stored)),
       }
     }
   }
@@ -140,12 +143,12 @@ class CompileSecondKeys implements SecondKeys {
 
   manifests(result: CompileResult): readonly SecondKeyManifest[] {
     const candidates = [this.#ofFiles() ?? [], this.#ofText ?? []].flat().filter((each) => each !== this.#tried)
-    const manifests = candidates.flatMap(({ keys, compile }) => {
+    const manifests = candidates.flatMap(({ places, compile }) => {
       const manifest = manifestOf(compile, result)
       const bytes = manifest && encode(manifest)
-      return bytes && bytes.length <= SECOND_MANIFEST_MAX_BYTES ? { keys, name: NAME, bytes } : []
+      return bytes && bytes.length <= SECOND_MANIFEST_MAX_BYTES ? { ...places, name: NAME, bytes } : []
     })
-    return [...manifests, { keys: [this.#marker()], name: NAME, bytes: encode({}) }]
+    return [...manifests, { ...this.#marker(), name: NAME, bytes: encode({}), isConstant: true }]
   }
 
   #candidateOfFiles(): Candidate | undefined {
@@ -154,7 +157,7 @@ class CompileSecondKeys implements SecondKeys {
     const digest = sha256(`${blanked !== undefined} ${blanked ?? digestFiles(sources.files, false, rename)}`)
     const args = [...this.#args().withPreprocessing, ...dependencyArguments(invocation)]
     const tree = { files: [], links: description.tree.links, folders: foldersForInputs(this.#compile) }
-    return { keys: slotsOf(this.#keyOf('files', { args, tree }, digest)), compile: this.#compile }
+    return { places: placesOf(this.#keyOf('files', { args, tree }, digest)), compile: this.#compile }
   }
 
   async #preprocessInTurn(isWorthIt: () => boolean): Promise<void> {
@@ -180,7 +183,7 @@ class CompileSecondKeys implements SecondKeys {
 
   #candidatesOf({ exact, movable, positions, macros, dependencies }: PreprocessedCompile): readonly Candidate[] {
     const candidate = (kind: string, digest: Sha256Hex, more?: Pick<KeyedCompile, 'positions'>) => ({
-      keys: slotsOf(this.#keyOf(kind, { args: this.#args().compiling }, digest)),
+      places: placesOf(this.#keyOf(kind, { args: this.#args().compiling }, digest)),
       compile: { ...this.#compile, macros, dependencies, ...more },
     })
     return [
@@ -199,8 +202,20 @@ class CompileSecondKeys implements SecondKeys {
 /** Change this whenever a second key covers something else. */
 const ENCODING = 'second key 1'
 
-function slotsOf(key: ActionKey): readonly ActionKey[] {
-  return SLOTS.map((slot) => sha256(`${key} ${slot}`) as ActionKey)
+function placesOf(key: ActionKey, shared = SHARED_MANIFESTS_MAX): ManifestPlaces {
+  const at = (place: string | number) => sha256(`${key} ${place}`) as ActionKey
+  return { sharedKeys: Array.from({ length: shared }, (_, place) => at(place)), localKey: at('local') }
+}
+
+/** The manifests of a second key, the one that only this machine has first. With `isLocal`, no other machine is asked. */
+async function* manifestsAt({ sharedKeys, localKey }: ManifestPlaces, { find }: Manifests, isLocal: boolean) {
+  const own = await find({ key: localKey, name: NAME, isLocal: true })
+  if (own !== undefined) yield { bytes: own, isLocal: true }
+  for (const key of sharedKeys) {
+    const bytes = await find({ key, name: NAME, isLocal })
+    if (bytes === undefined) return
+    yield { bytes, isLocal }
+  }
 }
 
 /** Leaves out the directories that only the outputs need. */

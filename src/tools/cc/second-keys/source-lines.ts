@@ -6,8 +6,6 @@ export interface SourceLines {
   readonly lines: readonly Line[]
   readonly sections: readonly Section[]
   readonly hasLineComment: boolean
-  readonly testsForHeaders: boolean
-  readonly length: number
 }
 
 interface Line {
@@ -73,7 +71,7 @@ export function sourceLines(text: string): SourceLines | undefined {
   })
   if (hasOddDirective) return undefined
   const hasLineComment = comments.some(({ from }) => text.startsWith('//', from))
-  return { lines, sections, hasLineComment, testsForHeaders: text.includes('__has_include'), length: text.length }
+  return { lines, sections, hasLineComment }
 }
 
 /** Takes the place of a comment that counts. */

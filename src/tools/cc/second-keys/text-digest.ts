@@ -1,12 +1,8 @@
 import { createHash } from 'node:crypto'
-import type { TreeFile } from '../../../action/input-tree.ts'
 import { factsOf, type Rename } from '../../../action/tree-files.ts'
-import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../../base/collections/memoize.ts'
-import { asBuffer } from '../../../base/data/bytes.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
-import { readingsOf } from '../includes/source-text.ts'
-import { LEXED_MAX_BYTES } from './comments.ts'
+import { fileFacts } from './file-facts.ts'
 import type { KeyRules } from './key-rules.ts'
 import { type Inclusion, type OpenedFile, type PrintedCode, type PrintedMacro, readText } from './read-text.ts'
 import type { Sources } from './source-digest.ts'
@@ -16,7 +12,6 @@ import {
   compiledLines,
   directiveIn,
   type SourceLines,
-  sourceLines,
   wordsIn,
 } from './source-lines.ts'
 import { usedMacros } from './used-macros.ts'
@@ -26,7 +21,7 @@ export interface TextDigest {
   readonly digest: Sha256Hex
   /** For each file that does not count as a whole, a digest of the numbers of its lines of code, by the file's name. */
   readonly positions: ReadonlyMap<string, Sha256Hex>
-  /** Of all macros, which only the hints in messages depend on. */
+  /** Of all macros and inclusions, which only messages depend on. */
   readonly macros: Sha256Hex
   /** Whether a file of the project uses `__has_include`. */
   readonly testsForHeaders: boolean
@@ -51,25 +46,26 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
   const opened = new Map<number, OpenedFile>()
   const pieces = readText(text, (name, isSystem) => {
     const index = init.find(name)
-    return index === undefined ? undefined : getOrInsert(opened, index, () => openFile(init, index, isSystem))
+    const file = index === undefined ? undefined : (opened.get(index) ?? openFile(init, index, isSystem))
+    if (file !== undefined) opened.set(file.index, file)
+    return file
   })
   if (pieces === undefined) return undefined
 
   const compiled = new Map<OpenedFile | undefined, CompiledLines>()
   const words = new Set(wordsIn(text.match(/^#pragma .*/gm)?.join(' ') ?? '')) // Their macros are expanded later.
-  for (const file of opened.values()) {
+  const files = [...opened.values()]
+  const [ofSystem, ofProject] = [files.filter(({ isSystem }) => isSystem), files.filter(({ isSystem }) => !isSystem)]
+  for (const file of ofProject) {
     const lines = file.source && linesOf(file, file.source, rules.countsGaps)
     if (lines !== undefined) compiled.set(file, lines)
-    const ofFile = file.isSystem ? [] : (lines?.words ?? allWords(sources.contents(file.index)))
-    if (ofFile === undefined) return undefined
-    for (const word of ofFile) words.add(word)
+    for (const word of lines?.words ?? file.facts.words()) words.add(word)
   }
-  const testsForHeaders =
-    opened.values().some(({ source }) => source?.testsForHeaders) ||
-    words.has('__has_include') ||
-    words.has('__has_include_next')
   const macros = pieces.filter(isMacro)
-  const used = usedMacros(macros, words)
+  const systemWords = ofSystem.map(({ facts }) => facts.words())
+  const used = usedMacros(macros, words, (name) => systemWords.some((each) => each.has(name)))
+  const hasOpenMeaning = (piece: PrintedCode | PrintedMacro) => hasMacroInPragma(piece, used)
+  if (ofProject.some(({ facts }) => facts.dependsOnDeclarations()) || pieces.some(hasOpenMeaning)) return undefined
 
   const digestOf = (file: OpenedFile) => compiled.get(file)?.digest ?? sources.files[file.index]?.digest
   const positions = new Map<string, Sha256Hex>()
@@ -93,7 +89,7 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
       const written = file?.source ? directiveIn(file.source, piece.line) : file ? digestOf(file) : ''
       // With an open parenthesis, a macro could take its arguments from any section.
       if (written === undefined || bracketsIn(piece.text.slice(1)).depth > 0) return undefined
-      parts.push(`\0macro ${piece.isSystem}\0${piece.text}\0${written}`)
+      parts.push(`\0macro ${piece.isSystem}${piece.flags}\0${piece.text}\0${written}`)
     }
   }
   // Other inputs, such as an SDK's settings, are not named in the text.
@@ -102,8 +98,8 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
   return {
     digest: createHash('sha256').update(parts.join(''), 'latin1').digest('hex') as Sha256Hex,
     positions,
-    macros: sha256(macros.map((macro) => macro.text).join('\n')),
-    testsForHeaders,
+    macros: sha256([...macros.map((macro) => macro.text), ...inclusionsIn(text, rename)].join('\n')),
+    testsForHeaders: ofProject.some(({ facts }) => facts.testsForHeaders()),
   }
 }
 
@@ -111,29 +107,26 @@ function isMacro(piece: PrintedCode | PrintedMacro): piece is PrintedMacro {
   return 'name' in piece
 }
 
-function allWords(bytes: Uint8Array | undefined): readonly string[] | undefined {
-  return bytes && readingsOf(bytes).flatMap(wordsIn)
+/** clang expands a pragma's macros only when it compiles, and the text does not show `__LINE__` or what `pop_macro` has done. */
+function hasMacroInPragma({ inclusion, text }: PrintedCode | PrintedMacro, used: ReadonlySet<string>): boolean {
+  const pragma = text.includes('#pragma ') && !inclusion.file?.isSystem ? /#pragma (.*)/.exec(text)?.[1] : undefined
+  const words = pragma === undefined ? [] : wordsIn(pragma.replace(/".*"/, ''))
+  return words.some((word) => used.has(word) || word.startsWith('__'))
 }
 
-/** The headers that the compiles of one part of a build have in common. Their lines take several times this much memory. */
-const SOURCES_MAX_BYTES = 4 * 1024 * 1024
-const SOURCES = lruCache<TreeFile['digest'], { readonly source: SourceLines | undefined }>(
-  SOURCES_MAX_BYTES,
-  ({ source }) => source?.length ?? 1024,
-)
+/** The names by which files were entered and left, and where. */
+function inclusionsIn(text: string, rename: Rename): readonly string[] {
+  return Array.from(
+    text.matchAll(/^# (\d+) "(.*)" ([12])/gm),
+    ([, line, name = '', flag]) => `${line} ${flag} ${rename(name)}`,
+  )
+}
 
-function openFile({ sources, rules }: TextDigestInit, index: number, isSystem: boolean): OpenedFile {
-  const file = sources.files[index]
-  const whole = { index, isSystem, source: undefined, printed: new Set<number>() }
-  if (isSystem || file === undefined || file.bytes > LEXED_MAX_BYTES) return whole
-  let known = SOURCES.get(file.digest)
-  if (known === undefined) {
-    const bytes = sources.contents(index)
-    if (bytes === undefined) return whole
-    known = { source: sourceLines(asBuffer(bytes).toString('latin1')) }
-    SOURCES.set(file.digest, known)
-  }
-  return rules.lacksLineComments && known.source?.hasLineComment ? whole : { ...whole, source: known.source }
+function openFile({ sources, rules }: TextDigestInit, index: number, isSystem: boolean): OpenedFile | undefined {
+  const facts = fileFacts(sources, index)
+  const lines = isSystem ? undefined : facts?.lines()
+  const source = rules.lacksLineComments && lines?.hasLineComment ? undefined : lines
+  return facts && { index, isSystem, facts, source, printed: new Set() }
 }
 
 /** Most compiles read the same sections of a header, so the latest answer is kept. */

@@ -51,9 +51,9 @@ export async function preprocessForKeys(
   if (read === undefined || isDoubtful || !(await check.areInputsUnchanged())) return undefined
   const { positions, macros } = read
   const movable = sha256(`${read.digest} ${sha256(child.stderr)}`)
-  const isBound = child.stderr.length > 0 || rules.computesPositions || usesPositions(text, family)
+  const isBound = child.stderr.length > 0 || rules.computesPositions || usesPositions(text, invocation)
   return {
-    exact: isBound || rules.recordsPositions ? sha256([movable, ...positions].join()) : undefined,
+    exact: isBound || rules.hasDebugInfo ? sha256([movable, ...positions].join()) : undefined,
     movable: isBound ? undefined : movable,
     positions,
     macros,

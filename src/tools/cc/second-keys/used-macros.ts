@@ -9,16 +9,28 @@ export interface MacroLine {
 
 /** Compilers look at some reserved macros by themselves, and may spell other letters in several ways. */
 const ALWAYS_USED = /^__|[^\w$]/
+/** clang names `_Bool` after this macro, also in what sanitizers report. */
+const SPELLS_TYPES = ['bool']
+/** After so many names that were pasted from the words of other pasted ones, all macros count. */
+const PASTING_ROUNDS_MAX = 8
 
 /** The names of the macros that these words may expand, directly or through others. Adds the words of their definitions. */
-export function usedMacros(macros: readonly MacroLine[], words: Set<string>): ReadonlySet<string> {
+export function usedMacros(
+  macros: readonly MacroLine[],
+  words: Set<string>,
+  isInSystemHeader: (name: string) => boolean,
+): ReadonlySet<string> {
   const byName = Map.groupBy(macros, ({ name }) => name)
   const ofProject = new Set(macros.flatMap(({ name, isSystem }) => (isSystem ? [] : name)))
   const used = new Set<string>()
   let pastes = false
   for (const digit of '0123456789') words.add(digit) // From `__LINE__` and `__COUNTER__`.
-  let pending = [...words, ...ofProject.values().filter((name) => ALWAYS_USED.test(name))]
-  while (pending.length > 0) {
+  let pending = [
+    ...words,
+    ...SPELLS_TYPES,
+    ...ofProject.values().filter((name) => ALWAYS_USED.test(name) || isInSystemHeader(name)),
+  ]
+  for (let round = 1; pending.length > 0; round += 1) {
     for (const name of pending) {
       if (used.has(name)) continue
       for (const { text } of byName.get(name) ?? []) {
@@ -27,7 +39,8 @@ export function usedMacros(macros: readonly MacroLine[], words: Set<string>): Re
         for (const word of wordsIn(text)) if (!words.has(word) && words.add(word)) pending.push(word)
       }
     }
-    pending = pastes ? [...ofProject].filter((name) => !used.has(name) && isMadeOf(name, words)) : []
+    const mayBePasted = (name: string) => round >= PASTING_ROUNDS_MAX || isMadeOf(name, words)
+    pending = pastes ? [...ofProject].filter((name) => !used.has(name) && mayBePasted(name)) : []
   }
   return used
 }
