@@ -1,6 +1,8 @@
+import { statSync } from 'node:fs'
 import { HEADER } from '../../action/tree-files.ts'
 import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import { DESTINATION_VARIABLES } from '../../base/launcher/build-variables.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
 import { momentOf } from '../../cache/cacheable.ts'
@@ -133,4 +135,12 @@ export function readsProtectedFile(states: ReadonlyMap<string, string>, umask: n
   return (
     usual !== 0 && [...states].some(([input, state]) => ((modeOf(input, state) ?? usual) & READABLE_BY_OTHERS) === 0)
   )
+}
+
+/** Whether one of these inputs is now a file that only its owner may read. */
+export function hasProtectedFile(inputs: readonly string[]): boolean {
+  return pathsAmong(inputs, 'file').some((path) => {
+    const stat = ifThere(() => statSync(path))
+    return stat?.isFile() === true && (stat.mode & READABLE_BY_OTHERS) === 0
+  })
 }

@@ -4,7 +4,7 @@ import type { ActionKey } from '../../cache/digest.ts'
 import type { Sharing } from '../../cache/sharing.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { CommandComponents } from './components.ts'
-import { callOfCommand, sharingOf } from './destinations.ts'
+import { callOfCommand, hasProtectedFile, sharingOf } from './destinations.ts'
 import { entryResult, refusalAt } from './entries.ts'
 import { findEntry, findEntryAnywhere } from './find-entry.ts'
 import { type AboutCommand, isReportedRun, type ReportedRun } from './messages.ts'
@@ -14,12 +14,14 @@ import { readListRecord } from './records.ts'
 
 /** A command's script may change so that it can be cached after all. */
 export const UNOBSERVED_MS = 7 * 24 * 3600 * 1000
+/** No job that follows such an entry can notice that its cause has gone, so it holds only until the day ends. */
+const SHARED_MS = 24 * 3600 * 1000
 
 const isRefusal = fields({ kind: word('unobserved', 'paused'), run: isReportedRun })
 export type SharedRefusal = Shaped<typeof isRefusal>
 
 function keyOf({ clock }: CommandComponents, name: Sha256Hex, stage: 'once' | 'final' | 'new-inputs'): ActionKey {
-  return refusalAt(name, `${Math.floor(clock.wallTime() / UNOBSERVED_MS)} ${stage}`)
+  return refusalAt(name, `${Math.floor(clock.wallTime() / SHARED_MS)} ${stage}`)
 }
 
 /** With `mayBeChance`, it counts only from the second time on. */
@@ -74,7 +76,8 @@ export async function shareNewInputs(
 ): Promise<void> {
   const list = readListRecord(components, lists.at(-1))
   const sharing = list === undefined || list.staysHere ? undefined : sharingOf(components, call, list)
-  if (sharing === undefined) return
+  // A run that was not observed may have read a secret from a file that was public when the list was made.
+  if (sharing === undefined || hasProtectedFile(list?.inputs ?? [])) return
   for (const key of [keyOf(components, name, 'new-inputs'), reachedAt(looked)])
     await store(components, call, key, { kind: 'paused', run }, sharing)
 }

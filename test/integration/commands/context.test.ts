@@ -175,15 +175,27 @@ test('a CI job does not observe a command whose result could not leave an earlie
   assert.equal(await parentsIn(1), 1, 'make is the parent of both')
 })
 
-test('a CI job learns nothing of the inputs of a run that has read a secret', { skip }, async () => {
-  const project = new CommandProject(root, mesh, [{ name: 'copy', script: 'sh in > out' }])
-  const run = (number: number, script: string) =>
-    runJob(project, 'secret-inputs', number, {
-      change: () => `echo '${script}' > in`,
-      env: { API_TOKEN: 'abcdefghijkl' },
-    })
-  await run(0, 'echo a')
-  await run(1, 'test -n "$API_TOKEN"')
-  // Had the job before told of its new inputs, this one would not observe the command.
-  assert.deepEqual((await run(2, 'echo c')).reasons, ['first-run'])
-})
+for (const [name, secretly] of [
+  ['a variable', `echo 'test -n "$API_TOKEN"' > in`],
+  ['a protected file', 'echo : > in; chmod 600 in'],
+] as const) {
+  test(`a CI job learns nothing of the inputs of a run that has read a secret from ${name}`, { skip }, async () => {
+    const project = new CommandProject(root, mesh, [{ name: 'copy', script: 'sh in > out' }])
+    const run = async (number: number, change: string) =>
+      (
+        await runJob(project, name.replaceAll(' ', '-'), number, {
+          change: () => change,
+          env: { API_TOKEN: 'abcdefghijkl' },
+        })
+      ).reasons
+    await run(0, 'echo : a > in')
+    if (name === 'a variable') {
+      await run(1, secretly)
+      assert.deepEqual(await run(2, 'echo : c > in'), ['first-run'], 'no job has told of new inputs')
+    } else {
+      await run(1, 'echo : b > in')
+      await run(2, secretly)
+      assert.deepEqual(await run(3, secretly), ['changing-inputs'], 'no job has told of these inputs')
+    }
+  })
+}

@@ -38,13 +38,10 @@ bool is_kernel_input(const char *path) {
   return within_process(path, &(pid_t){0}) == NULL && !matches_any(path, (const char *[]){"/dev/pts/*", "/sys/fs/cgroup/*/*", NULL});
 }
 
-/*
- * glibc's malloc reads these files only if threads happen to run at the same time. So a command's key would be a matter of chance
- * if they, or the directories on the way to them, were inputs. What matters of the first is part of the number of cores.
- */
-bool is_used_by_chance(const struct entry *entry) {
-  if (entry->before.error != 0 || entry->is_examined || strcmp(entry->path, "/proc") == 0) return false;
-  return is_within("/sys/devices/system/cpu/online", entry->path) || is_within("/proc/sys/vm/overcommit_memory", entry->path);
+/* glibc's malloc reads these only if threads happen to run at the same time, so a key must not depend on whether it has. */
+void note_allocator_files(void) {
+  resolve(0, "/sys/devices/system/cpu/online", FOLLOW_LINK);
+  resolve(0, "/proc/sys/vm/overcommit_memory", FOLLOW_LINK);
 }
 
 void check_kernel_file(const struct entry *entry, bool is_written) {

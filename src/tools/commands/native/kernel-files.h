@@ -7,8 +7,8 @@
 /* Whether it is an input that something is at this path of the kernel, or that nothing is. */
 bool is_kernel_input(const char *path);
 
-/* Whether a command may open this path in one run and not in the next, with the same result. It is then no input. */
-bool is_used_by_chance(const struct entry *entry);
+/* Makes it an input of every command whether the files exist that malloc may read. */
+void note_allocator_files(void);
 
 /* Call this before a file of the kernel is opened. It ends the observation unless the file is known. */
 void check_kernel_file(const struct entry *entry, bool is_written);

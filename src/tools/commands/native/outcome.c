@@ -159,10 +159,10 @@ static void add_effects(struct lists *lists, const struct entry *entry, const st
 
 void report_outcome(double cpu_ms, bool is_quick) {
   struct lists lists = {0};
+  note_allocator_files();
   for (struct entry *entry = latest_entry(); entry != NULL; entry = entry->next) {
     bool is_of_kernel = entry->is_foreign && !is_ours(entry->path);
-    if (is_of_kernel && is_kernel_input(entry->path) && !is_used_by_chance(entry))
-      add_input(&lists, 'p', entry, state_of_path('p', entry->path, &entry->before));
+    if (is_of_kernel && is_kernel_input(entry->path)) add_input(&lists, 'p', entry, state_of_path('p', entry->path, &entry->before));
     if (entry->is_foreign) continue;
     struct sighting after = final_sighting(entry);
     check_unchanged_by_others(entry, &after);
