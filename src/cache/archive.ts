@@ -8,7 +8,7 @@ import { encodeIndex, ImportedArchive, type IndexedFrame, indexedFrame } from '.
 import type { Cache } from './cache.ts'
 import type { ActionKey } from './digest.ts'
 import { packBatch, storeBatch } from './entry-batches.ts'
-import { MANIFEST_MAX_BYTES } from './manifests.ts'
+import { isOfSecondKey, MANIFEST_MAX_BYTES } from './manifests.ts'
 import { mayReplicate, totalBytes } from './mesh/cache-entry.ts'
 import { type ArchivedPacks, encodePackEntry, isPackEntry, type PackSigner, verifyPackEntry } from './pack-entry.ts'
 import {
@@ -105,7 +105,9 @@ async function exportArchive(
     return allowed.flatMap(([key, result]) => {
       const frame = frames.get(result) ?? packed[rest.indexOf(result)]
       if (frame !== undefined) exported.add(key)
-      return (frame && encodePackedEntry(meshKey, [key, result], frame)) ?? []
+      const entry = frame && encodePackedEntry(meshKey, [key, result], frame)
+      if (entry !== undefined && !isOfSecondKey(result)) counts.results += 1
+      return entry ?? []
     })
   }
   const fill = async (handle: FileHandle) => {
@@ -123,7 +125,6 @@ async function exportArchive(
       for await (const entries of overlapping(batches, (batch) => encode(batch, imported))) {
         signal.throwIfAborted()
         await write(Buffer.concat(entries.flatMap((entry) => [encodeLength(entry.length), entry])))
-        counts.results += entries.length
       }
     } finally {
       await imported?.close() // Windows cannot replace an open file.
@@ -148,7 +149,7 @@ async function exportArchive(
   }
 }
 
-/** The results that were used since a wall time, and the manifests that lead to them from other directories. */
+/** The results that were used since a wall time, and the manifests that lead to them. */
 async function* usedSince(cache: ArchiveComponents['cache'], time: number): AsyncIterable<KeyedResult> {
   const used = new Set<string>()
   for (const entry of cache.list((usedAt) => usedAt > time)) {
@@ -159,11 +160,13 @@ async function* usedSince(cache: ArchiveComponents['cache'], time: number): Asyn
   for (const [key, result] of cache.list((usedAt) => usedAt <= time)) {
     await nextTurn()
     const [only, ...others] = result.outputs
-    if (result.costMs > 0 || others.length > 0 || !only || only.bytes > MANIFEST_MAX_BYTES) continue
+    if (result.costMs > 0 || others.length > 0 || !only) continue
+    if (only.bytes > MANIFEST_MAX_BYTES && !isOfSecondKey(result)) continue
     const named = Buffer.from((await cache.blobs.read(only.digest)) ?? [])
       .toString('latin1')
       .match(/[\da-f]{64}/g)
-    if (named?.some((each) => used.has(each))) yield [key, result]
+    // The one that only marks a source names no key.
+    if (named === null ? isOfSecondKey(result) : named.some((each) => used.has(each))) yield [key, result]
   }
 }
 
@@ -179,7 +182,7 @@ async function usefulArchive(
     let results = 0
     for await (const entry of entriesIn(handle, file, signal)) {
       if (marked.has(entry.key)) return undefined
-      if (!isPackEntry(entry)) results += 1
+      if (!isPackEntry(entry) && !isOfSecondKey(entry.result)) results += 1
     }
     return results === 0 ? undefined : { results, bytes: (await handle.stat()).size, skipped: {}, kept: true }
   } catch (error) {
@@ -206,6 +209,7 @@ async function importArchive(
     await cache.whenLoaded()
     const skipped: Record<string, number> = {}
     const frames: IndexedFrame[] = []
+    let results = 0
     const bytesOf = ({ result, packedOutputs }: PortableEntry) => totalBytes(result) + packedOutputs.length
     const store = async (batch: readonly ArchivedEntry[]) => {
       const entries = batch.filter((entry) => !isPackEntry(entry))
@@ -213,6 +217,8 @@ async function importArchive(
       for (const [at, { result, packedOutputs, end }] of entries.entries()) {
         const outcome = outcomes[at] ?? 'unwritten'
         if (outcome === 'stored') frames.push(indexedFrame(result, packedOutputs, end))
+        if (isOfSecondKey(result)) continue
+        if (outcome === 'stored') results += 1
         else skipped[outcome] = (skipped[outcome] ?? 0) + 1
       }
       return batch.filter(isPackEntry)
@@ -226,7 +232,7 @@ async function importArchive(
     await components.packs?.flush()
     await cache.imports.note([file, cwd])
     await cache.imports.saveIndex(encodeIndex(file, frames))
-    return { results: frames.length, bytes: stats.size, skipped }
+    return { results, bytes: stats.size, skipped }
   } catch (error) {
     await cache.imports.noteFailed([file, cwd])
     throw explained(error, `${file} cannot be read`, 'name a file that `hg cache export` has written')

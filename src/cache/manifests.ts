@@ -4,6 +4,7 @@ import { bytesUpTo, fields, text } from '../base/data/shape.ts'
 import { ifThere } from '../base/files/if-there.ts'
 import type { SavedStateComponents } from '../base/state/saved-state.ts'
 import { decodeAs } from '../protocols/cbor.ts'
+import type { ActionResult } from './action-result.ts'
 import type { CompileCache } from './compile-cache.ts'
 import type { CompileResult } from './compile-result.ts'
 import type { ActionKey } from './digest.ts'
@@ -44,6 +45,14 @@ export interface Manifests {
   /** Whether the last few lookups on other machines have missed. */
   readonly expectsMiss: boolean
   find(manifest: Omit<Manifest, 'bytes'> & { readonly isLocal: boolean }): Promise<Uint8Array | undefined>
+}
+
+/** The name of the one output of a second key's manifest. */
+export const SECOND_KEY = 'second key'
+
+/** Users know nothing of these entries, so they are not counted as results. */
+export function isOfSecondKey({ outputs }: Pick<ActionResult, 'outputs'>): boolean {
+  return outputs[0]?.path === SECOND_KEY
 }
 
 /** Replicas keep the first manifest of a key, so a second key has several places for manifests. */

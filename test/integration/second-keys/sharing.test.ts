@@ -47,13 +47,19 @@ async function jobAfter(node: LoopbackNode, texts: Readonly<Record<string, strin
   return project.compare(COMMAND)
 }
 
-test('a CI job gets such hits from an archive, in another directory', { skip }, async (t) => {
+test('a CI job gets such hits from an archive, also after a job that had only ordinary hits', { skip }, async (t) => {
   const [first, second, archive] = [await startNode(t, 'first'), await startNode(t, 'second'), join(folder, 'archive')]
   await built(first, files('one'))
-  await mustRun([HG, 'cache', 'export', '--used', archive], { env: first.env })
-  await mustRun([HG, 'cache', 'import', archive], { env: second.env })
-  assert.ok((await jobAfter(second, files('two'))).noEffect)
-  assert.ok((await jobAfter(second, files('one', '2'))).noEffect)
+  const passOn = async (from: LoopbackNode, to: LoopbackNode) => {
+    assert.match(await mustRun([HG, 'cache', 'export', '--used', archive], { env: from.env }), /exported 1 result /)
+    await mustRun([HG, 'cache', 'import', archive], { env: to.env })
+  }
+  await passOn(first, second)
+  assert.equal((await built(second, files('one'))).job.cache, 'local')
+  const third = await startNode(t, 'third')
+  await passOn(second, third)
+  assert.ok((await jobAfter(third, files('two'))).noEffect)
+  assert.ok((await jobAfter(third, files('one', '2'))).noEffect)
 })
 
 test('a colleague gets them from a peer, whose idle core has derived the key', { skip }, async (t) => {

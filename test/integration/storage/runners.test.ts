@@ -25,6 +25,9 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
   const runner = (t: TestContext, prefix: string, env: Readonly<Record<string, string>> = {}) =>
     new SmallProject(t, { ...storage.env, CI: 'true', HG_CACHE_REMOTE: `s3://${BUCKET}/${prefix}`, ...env })
 
+  /** Of the files and of the text. */
+  const SECOND_KEYS = 2
+
   async function storedResults(prefix: string): Promise<number | undefined> {
     return (await storage.direct.listObjectsV2({ Bucket: BUCKET, Prefix: `${prefix}/v1/results/` })).KeyCount
   }
@@ -33,11 +36,11 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
     const first = await runner(t, 'shared').connectToStorage()
     storage.fault = 'slow-uploads'
     assert.match(await first.hgbuild('make'), /2 compiles: 2 here[^\n]*\n$/)
-    assert.equal(await storedResults('shared'), 2)
+    assert.equal(await storedResults('shared'), 2 * (1 + SECOND_KEYS + 1), 'each with its manifests and its marker')
     // The node starts a build that it knows without Node.js.
     first.write('a.c', 'int a(void) { return 4; }\n')
     await first.hgbuild('make')
-    assert.equal(await storedResults('shared'), 3)
+    assert.equal(await storedResults('shared'), 3 * (1 + SECOND_KEYS) + 2)
 
     storage.requests.length = 0
     await first.hgbuild('--no-remote', 'make', 'secret.o')

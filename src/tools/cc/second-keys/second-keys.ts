@@ -8,7 +8,13 @@ import { absolutePath, isPrecompiledName } from '../../../base/paths/file-name.t
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { ActionKey } from '../../../cache/digest.ts'
 import type { Lookup } from '../../../cache/lookup.ts'
-import type { ManifestPlaces, Manifests, SecondKeyManifest, SecondKeys } from '../../../cache/manifests.ts'
+import {
+  type ManifestPlaces,
+  type Manifests,
+  SECOND_KEY,
+  type SecondKeyManifest,
+  type SecondKeys,
+} from '../../../cache/manifests.ts'
 import { hasOtherView, isTypedByUser } from '../../../execution/calls/call.ts'
 import { slotFor } from '../../../execution/calls/suspension.ts'
 import { decodeAs } from '../../../protocols/cbor.ts'
@@ -58,7 +64,6 @@ const asItIs = (path: string) => path
 
 /** If the result of the first manifest is gone or does not fit, the next compile has a place for its own. */
 const SHARED_MANIFESTS_MAX = 2
-const NAME = 'second key'
 const NO_FILES = Tree.of({ files: [] })
 
 /** One second key: the keys of its manifests, and what they have to fit. */
@@ -83,8 +88,6 @@ class CompileSecondKeys implements SecondKeys {
   readonly #ofFiles = lazy(() => this.#candidateOfFiles())
   /** Undefined until the preprocessor has run. */
   #ofText: readonly Candidate[] | undefined
-  /** The key that the last lookup came from. */
-  #tried: Candidate | undefined
 
   constructor(components: CcComponents, attempts: SecondKeyAttempts, init: SecondKeysInit, compile: KeyedCompile) {
     this.#components = components
@@ -115,7 +118,6 @@ class CompileSecondKeys implements SecondKeys {
       if (!this.isComplete) await this.#preprocessInTurn(isWorthIt)
       for (const candidate of this.#ofText ?? []) yield* this.#lookupsOf(candidate, manifests, false)
       isMiss = true
-      this.#tried = undefined
     } finally {
       keys.note(!isMiss)
     }
@@ -125,7 +127,6 @@ class CompileSecondKeys implements SecondKeys {
     for await (const { bytes, isLocal } of manifestsAt(candidate.places, manifests, staysHere)) {
       const earlier = bytes.length <= SECOND_MANIFEST_MAX_BYTES ? decodeAs(isSecondManifest, bytes) : undefined
       if (earlier === undefined || earlier.key === this.#compile.key) continue
-      this.#tried = candidate
       yield {
         ...relocatedForm(earlier.site, earlier.outputs),
         key: earlier.key,
@@ -142,13 +143,13 @@ class CompileSecondKeys implements SecondKeys {
   }
 
   manifests(result: CompileResult): readonly SecondKeyManifest[] {
-    const candidates = [this.#ofFiles() ?? [], this.#ofText ?? []].flat().filter((each) => each !== this.#tried)
+    const candidates = [this.#ofFiles() ?? [], this.#ofText ?? []].flat()
     const manifests = candidates.flatMap(({ places, compile }) => {
       const manifest = manifestOf(compile, result)
       const bytes = manifest && encode(manifest)
-      return bytes && bytes.length <= SECOND_MANIFEST_MAX_BYTES ? { ...places, name: NAME, bytes } : []
+      return bytes && bytes.length <= SECOND_MANIFEST_MAX_BYTES ? { ...places, name: SECOND_KEY, bytes } : []
     })
-    return [...manifests, { ...this.#marker(), name: NAME, bytes: encode({}), isConstant: true }]
+    return [...manifests, { ...this.#marker(), name: SECOND_KEY, bytes: encode({}), isConstant: true }]
   }
 
   #candidateOfFiles(): Candidate | undefined {
@@ -209,10 +210,10 @@ function placesOf(key: ActionKey, shared = SHARED_MANIFESTS_MAX): ManifestPlaces
 
 /** The manifests of a second key, the one that only this machine has first. With `isLocal`, no other machine is asked. */
 async function* manifestsAt({ sharedKeys, localKey }: ManifestPlaces, { find }: Manifests, isLocal: boolean) {
-  const own = await find({ key: localKey, name: NAME, isLocal: true })
+  const own = await find({ key: localKey, name: SECOND_KEY, isLocal: true })
   if (own !== undefined) yield { bytes: own, isLocal: true }
   for (const key of sharedKeys) {
-    const bytes = await find({ key, name: NAME, isLocal })
+    const bytes = await find({ key, name: SECOND_KEY, isLocal })
     if (bytes === undefined) return
     yield { bytes, isLocal }
   }
