@@ -120,8 +120,9 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const tools = createClients(client)
   const planning = { ...client, toolFor: tools.toolFor, treeRefused: tools.treeRefused }
   const verification = startVerification(basics, parts, planning)
-  const idleKeys = new IdleKeys({ ...planning, runInBackground: parts.runInBackground })
-  stops.add(() => idleKeys.stop())
+  const { runInBackground } = parts
+  const idleKeys = basics.settings.idlePreprocessing ? new IdleKeys({ ...planning, runInBackground }) : undefined
+  stops.add(() => idleKeys?.stop())
   const components = { ...planning, checks: verification, idleKeys }
   const ahead = startAhead(basics, {
     client: components,

@@ -42,7 +42,7 @@ const SOURCES = {
   'warns.c': '#ifdef __aarch64__\n#warning on arm\n#endif\nint f(void) { int unused; return 0; }\n',
   'fails.c': '#include "warns.c"\n#include "a.c"\n#ifdef FAILS\n#error it fails\n#endif\n',
   'asm.S': '.text\nnop\n',
-  options: '-arch x86_64 -arch arm64 -MMD -c a.c\n',
+  options: '-arch x86_64 -arch arm64 -O1 -MMD -c a.c\n',
 }
 
 /** A directory with the sources. Its `bin` has the `lipo` that the driver finds. */
@@ -241,7 +241,7 @@ suite('a call with several architectures', { skip }, () => {
 
   test('stays on this machine if its response file is in a local-only directory', async () => {
     project.write(`marked/${MARKER_NAME}`, '')
-    project.write('marked/options', '-DSECRET=1\n')
+    project.write('marked/options', '-DSECRET=1 -O3\n')
     await nextFileTime()
     const places = await project.compare(`${UNIVERSAL} @../marked/options -MD -c a.c`)
     assert.deepEqual(kindsOf(places), ['local', 'local'])

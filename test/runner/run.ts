@@ -39,6 +39,8 @@ const VARIABLES = {
   // Nor must their load decide where a compile runs.
   HG_FIXED_LOAD: '0',
   HG_WORK_ON_BATTERY: 'on',
+  // Whether a change without effect is a hit must not depend on how long a node was idle.
+  HG_IDLE_PREPROCESSING: 'off',
   // Nodes of one test must not find each other by chance, nor real ones if the test has no network of its own.
   HG_MDNS: 'off',
   FORCE_COLOR: '0',

@@ -48,7 +48,7 @@ export interface ServingComponents {
   /** Which results the cache refuses. */
   readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
   readonly recentManifests?: RecentManifests
-  readonly idleKeys?: { add(stored: StoredCall): void }
+  readonly idleKeys?: { add(stored: StoredCall): void } | undefined
   /** Explains cache misses. */
   readonly previousActions: Pick<
     PreviousActions,

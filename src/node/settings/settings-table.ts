@@ -82,6 +82,16 @@ export const SETTINGS = {
     fallback: () => false,
     help: 'Compile for other machines even while this one runs on battery.',
   }),
+  idlePreprocessing: setting({
+    flag: 'idle-preprocessing',
+    usage: '--no-idle-preprocessing',
+    shape: 'switch',
+    variable: 'HG_IDLE_PREPROCESSING',
+    key: 'idle-preprocessing',
+    kind: onOff,
+    fallback: () => true,
+    help: 'Do not preprocess the sources of a first build after it has ended. The first [change without effect](cache.md#changes-that-cost-no-compile) to each may then cost a compile.',
+  }),
   port: setting({
     flag: 'port',
     usage: '--port PORT',

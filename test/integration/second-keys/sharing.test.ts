@@ -63,7 +63,7 @@ test('a CI job gets such hits from an archive, also after a job that had only or
 })
 
 test('a colleague gets them from a peer, whose idle core has derived the key', { skip }, async (t) => {
-  const ada = await startNode(t, 'ada')
+  const ada = await startNode(t, 'ada', { flags: ['--idle-preprocessing'] })
   const bob = await startNode(t, 'bob', { others: [ada] })
   await built(ada, files('one'))
   await eventually('the result has its marker and both manifests', 60_000, async () => {

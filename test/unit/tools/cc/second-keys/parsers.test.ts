@@ -70,10 +70,10 @@ test('the lines of a source lose nothing but comments and spaces at their ends',
     assert.equal(source.lines.length, written.length)
     let start = 0
     for (const [at, line] of written.entries()) {
-      const kept = source.lines[at]?.text ?? ''
+      const kept: string = source.lines[at]?.text ?? ''
       assert.ok(line.startsWith(kept), JSON.stringify(text))
       for (let offset = start + kept.length; offset < start + line.length; offset += 1) {
-        const isInComment = comments.some(({ from, to }) => from <= offset && offset < to)
+        const isInComment: boolean = comments.some(({ from, to }) => from <= offset && offset < to)
         assert.ok(isInComment || /\s/.test(text.charAt(offset)), JSON.stringify(text))
       }
       start += line.length + 1
