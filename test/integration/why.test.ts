@@ -41,7 +41,7 @@ describe('`hg why`', () => {
   })
 
   test('shows the argument that changed', async () => {
-    assert.match(await why('changed', 'gcc -DN=1 -c a.c; gcc -DN=2 -c a.c'), /it now has `-DN=2` instead of `-DN=1`/)
+    assert.match(await why('changed', 'gcc -Da=b -c a.c; gcc -Da=c -c a.c'), /it now has `-Da=c` instead of `-Da=b`/)
   })
 
   test('gives advice that can be followed after the build has deleted its directory', async () => {

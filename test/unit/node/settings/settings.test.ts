@@ -44,6 +44,7 @@ suite('settings', () => {
       logLevel: 'info',
       trees: true,
       workOnBattery: false,
+      idlePreprocessing: true,
       overdueMarginMs: 2_000,
       lookupGraceMs: 0,
       fixedLoad: undefined,
