@@ -48,7 +48,8 @@ function projectOf(context: TestContext, files: Readonly<Record<string, string>>
   for (const [name, text] of Object.entries({ ...SOURCES, ...files })) {
     mkdirSync(dirname(join(cwd, name)), { recursive: true })
     // No other test's results may be in the cache.
-    writeFileSync(join(cwd, name), /\.cc?$/.test(name) ? `${text} \n// ${context.name}\n` : text)
+    const own = `const char *of_${name.replace(/\W/g, '_')} = "${context.name}";`
+    writeFileSync(join(cwd, name), /\.cc?$/.test(name) ? `${text}\n${own}\n` : text)
   }
   return cwd
 }
