@@ -28,7 +28,10 @@ export const historiesSuite: Suite = {
   question: question(COMMITS.full),
   quick: { title: 'Compiles over short histories', question: question(COMMITS.quick) },
   rounds: { full: 3, quick: 1 },
-  contenders: [hybridgrid, { ...ccache, packages: { ccache: 'ccache' }, settings: ['a local cache with the defaults of the package'] }],
+  contenders: [
+    hybridgrid,
+    { ...ccache, packages: { ccache: 'ccache' }, settings: ['a local cache with the defaults of the package'] },
+  ],
   packages: { git: 'git', make: 'make', 'g++': 'g++', clang: 'clang' },
   async *run(options) {
     const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-histories-')))

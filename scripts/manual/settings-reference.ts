@@ -1,5 +1,6 @@
 import { BUILD_FLAGS } from '../../src/cli/build/hgbuild-options.ts'
-import { defaultOf, SETTINGS, type Setting } from '../../src/node/settings/settings-table.ts'
+import type { Setting } from '../../src/node/settings/setting.ts'
+import { defaultOf, SETTINGS } from '../../src/node/settings/settings-table.ts'
 
 /** One setting, as docs/settings.md and the man pages describe it. `default` and `meaning` are Markdown. */
 export interface Entry {

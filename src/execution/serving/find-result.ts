@@ -69,8 +69,8 @@ export async function findResult(
   let end: Miss['end'] | undefined
   let reason: MissReason | undefined
   let keepsClaim = false
-  const hasPeers = to.whyPrivate === undefined && job.policy.where !== 'local' && !job.policy.cache?.isUnshared
-  const second = () => (options.triesSecondKeys && identity.secondKeys?.()?.lookups(manifests, hasPeers)) || []
+  const hasPeers = () => to.whyPrivate === undefined && job.policy.where !== 'local' && !job.policy.cache?.isUnshared
+  const second = () => (options.triesSecondKeys && identity.secondKeys?.()?.lookups(manifests, hasPeers())) || []
   try {
     for await (const lookup of allLookups(asksOwnLast ? withKeyLast(own, identity.key) : own, second, to)) {
       const { key, names, exitCode = 0, alternative, isSecond = false } = lookup

@@ -1,5 +1,6 @@
 import { CACHE_TRANSFER_MAX_MS } from '../../base/limits/cache-limits.ts'
 import { COMPILE_WALL_MAX_MS, NAME_MAX_LENGTH, OVERDUE_MARGIN_MS, SLOTS_MAX } from '../../base/limits/limits.ts'
+import type { Setting } from './setting.ts'
 import {
   bucketUrl,
   compilerOptions,
@@ -9,39 +10,9 @@ import {
   oneOf,
   onOff,
   peerAddresses,
-  type SettingKind,
   size,
   wholeNumber,
 } from './setting-kinds.ts'
-
-/** The facts about the machine that defaults depend on. */
-export interface Machine {
-  readonly hostname: string
-  readonly cores: number
-  /** Whether the state directory had to fall back to /tmp. */
-  readonly stateInTmp?: boolean
-}
-
-/** One option of `hg node start`, which can be set by flag, environment variable or config.toml. */
-export interface Setting<T> {
-  /** `--flag VALUE`; a switch has no value, and `--no-flag` turns it off. */
-  readonly flag: string
-  /** The flag as shown in the help. */
-  readonly usage: string
-  readonly shape: 'value' | 'switch' | 'repeated'
-  /** Name in the environment. */
-  readonly variable: string
-  /** Name in config.toml. */
-  readonly key: string
-  readonly kind: SettingKind<T>
-  readonly fallback: (machine: Machine) => T
-  /** Markdown, for the manual and the man page. `--help` shows its first sentence. */
-  readonly help: string
-  /** Describes a default that is not one fixed value. */
-  readonly defaultText?: string
-  /** For internal use; left out of the help. */
-  readonly hidden?: true
-}
 
 const GIB = 1024 ** 3
 const PORT_MAX = 65_535

@@ -1,8 +1,6 @@
-import { statSync } from 'node:fs'
 import { HEADER } from '../../action/tree-files.ts'
 import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
-import { ifThere } from '../../base/files/if-there.ts'
 import { DESTINATION_VARIABLES } from '../../base/launcher/build-variables.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
 import { momentOf } from '../../cache/cacheable.ts'
@@ -11,6 +9,7 @@ import { type Call, callOf } from '../../execution/calls/call.ts'
 import type { RecordedInputs } from '../../execution/privacy/call-inputs.ts'
 import { projectRoot, systemMarkerFiles } from '../../execution/privacy/marker.ts'
 import { type Privacy, RepeatedBatch } from '../../execution/privacy/privacy.ts'
+import { disk } from '../../inputs/reads.ts'
 import { LAUNCHER_PROTOCOL_VERSION } from '../../protocols/launcher-messages.ts'
 import type { CommandComponents } from './components.ts'
 import { foldersOf, pathsAmong } from './inputs.ts'
@@ -140,7 +139,7 @@ export function readsProtectedFile(states: ReadonlyMap<string, string>, umask: n
 /** Whether one of these inputs is now a file that only its owner may read. */
 export function hasProtectedFile(inputs: readonly string[]): boolean {
   return pathsAmong(inputs, 'file').some((path) => {
-    const stat = ifThere(() => statSync(path))
-    return stat?.isFile() === true && (stat.mode & READABLE_BY_OTHERS) === 0
+    const stat = disk.stat(path)
+    return typeof stat === 'object' && stat.kind === 'file' && (stat.mode & READABLE_BY_OTHERS) === 0
   })
 }
