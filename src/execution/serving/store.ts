@@ -1,4 +1,5 @@
 import { formatName } from '../../action/diagnostic-format.ts'
+import { messageOf } from '../../base/errors.ts'
 import { type Moment, momentOf } from '../../cache/cacheable.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
@@ -119,7 +120,7 @@ export async function store(
   produced: Produced,
   place: JobPlace,
 ): Promise<Uncached | undefined> {
-  const { cache, cacheRules, privacy, idleKeys } = components
+  const { cache, cacheRules, privacy, idleKeys, log } = components
   const { format, replica, alternative, identity: own = action.identity } = produced
   const { costMs = 0, replaces = false } = produced.result
   const failure = produced.exitCode === 0 ? undefined : storedFailure(action.identity, produced)
@@ -149,7 +150,9 @@ export async function store(
     await put(manifest.key, { ...leading, replaces }, 0)
   }
   const secondKeys = alternative ? undefined : own?.secondKeys?.()
-  if (secondKeys !== undefined) await storeSecondKeys(components, job, to.sharing, secondKeys, { ...result, isPrivate })
+  const failed = (error: unknown) => log.warn('a second key could not be stored', { why: messageOf(error) })
+  if (secondKeys !== undefined)
+    await storeSecondKeys(components, job, to.sharing, secondKeys, { ...result, isPrivate }).catch(failed)
   if (secondKeys?.isComplete === false)
     idleKeys?.add({ key, hello: job.call.hello, sharing: to.sharing, isPrivate, replaces })
   await storing
