@@ -72,6 +72,8 @@ export interface SecondKeyManifest extends Omit<Manifest, 'key'>, ManifestPlaces
 export interface SecondKeys {
   /** Whether `manifests` has all keys. Others take a run of a program. */
   readonly isComplete: boolean
+  /** Set by `lookups` if a local run should complete them before its call ends, because its inputs may be edited at once. */
+  readonly isUrgent: boolean
   /** Where an equal result may be, in order. `hasPeers`: whether another machine could run the action instead. */
   lookups(manifests: Manifests, hasPeers: boolean): AsyncIterable<Lookup>
   complete(): Promise<void>

@@ -59,6 +59,8 @@ export async function checkResult(
   if (produced.identity?.step) previousActions.remember(produced.identity.step, produced.identity.description)
   if (produced.readFrom === undefined) return { result, uncached: { reason: 'inexact' } }
   if ((result.kind === 'result' && result.isStored) || !canStore(search, produced)) return { result }
+  const secondKeys = result.kind === 'ran' && result.ending ? search.action.identity?.secondKeys?.() : undefined
+  if (secondKeys?.isUrgent) await secondKeys.complete().catch(() => undefined) // The result does not need them.
   const { isProbe, checksFirst } = job.policy.cache ?? {}
   if (!isProbe && !checksFirst && produced.readFrom !== 'copies') return { result, storable: produced, ended }
   const uncached = await caching.objection(produced, ended)

@@ -21,7 +21,7 @@ export interface BuildAttempts {
   readonly sources: LookupThrottle
   /** For trying the keys of a compile that a peer could begin at once. */
   readonly keys: LookupThrottle
-  /** For deriving them before a source's first compile. That serves small builds, whose files may be edited at once. */
+  /** For deriving them right after a source's first compile. That serves small builds, whose files may be edited at once. */
   firstCompiles: number
 }
 

@@ -77,6 +77,7 @@ interface Candidate {
  * They are tried only for a source that has an earlier result, which an empty manifest marks.
  */
 class CompileSecondKeys implements SecondKeys {
+  isUrgent = false
   readonly #components: CcComponents
   readonly #attempts: SecondKeyAttempts
   readonly #init: SecondKeysInit
@@ -108,7 +109,7 @@ class CompileSecondKeys implements SecondKeys {
     const isLocal = !isTypedByUser(call) && !sources.asks()
     const isMarked = !(await manifestsAt(this.#marker(), manifests, isLocal).next()).done
     sources.note(isMarked)
-    if (!isMarked && !hasPeers && (isTypedByUser(call) || attempts.firstCompiles-- > 0)) await this.complete()
+    this.isUrgent = !isMarked && !hasPeers && (isTypedByUser(call) || attempts.firstCompiles-- > 0)
     if (!isMarked) return
     const isWorthIt = () => !hasPeers || keys.asks()
     let isMiss = false
