@@ -56,8 +56,8 @@ interface Setup {
 const CXX = { gcc: 'g++', clang: 'clang++' }
 
 async function* tables({ history, family, flags, folder }: Setup, options: SuiteOptions): AsyncIterable<Table> {
-  const title = `${history.name}, ${family} ${flags}`
-  if (!options.wants(`${title}, compiles`)) return
+  const title = `${history.name} with ${family} ${flags}`
+  if (!options.wants(`${title} (compiles)`)) return
   options.say(title)
   const count = options.quick ? COMMITS.quick : COMMITS.full
   const init = { history, count, flags, compiler: history.isCxx ? CXX[family] : family, folder: join(folder, 'tree') }
@@ -84,8 +84,8 @@ async function* tables({ history, family, flags, folder }: Setup, options: Suite
   const floor = { contender: 'the floor', runs: [runOf(plain.newObjects, null)], missing: null }
   options.say(`  the floor: ${plain.newObjects}`)
   if (plain.newObjects > 0)
-    yield { title: `${title}, compiles`, unit: 'compiles', rows: [...compiles, floor], notes: [] }
-  yield { title: `${title}, time`, unit: 's', rows: seconds, notes: [] }
+    yield { title: `${title} (compiles)`, unit: 'compiles', rows: [...compiles, floor], notes: [] }
+  yield { title: `${title} (time)`, unit: 's', rows: seconds, notes: [] }
 }
 
 function runOf(value: number, fault: string | null): Run {
