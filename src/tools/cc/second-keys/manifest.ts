@@ -101,8 +101,9 @@ export function adaptedResult(
   const result = movedOutputs(moved, (name) => name, changed)
   if (ruleFile === undefined) return result
   const rule = dependencies ?? retargeted(bytesOf(moved.outputs.get(ruleFile)), invocation)
-  const complete = rule && { ...result, outputs: new Map([...result.outputs, [ruleFile, rule]]) }
-  return rule && complete && movedOutputs(complete, (name) => name, new Map([[ruleFile, rule]]))
+  if (rule === undefined) return undefined
+  const complete = { ...result, outputs: new Map([...result.outputs, [ruleFile, rule]]) }
+  return movedOutputs(complete, (name) => name, new Map([[ruleFile, rule]]))
 }
 
 function retargeted(rule: Uint8Array | undefined, invocation: CompileInvocation): Uint8Array | undefined {
@@ -198,11 +199,10 @@ function withChecksums(
   for (const [id, checksum] of changed) {
     const [old, fresh] = [Buffer.from(checksum, 'hex'), now.get(id)]
     for (let at = original.indexOf(old); at !== -1; at = original.indexOf(old, at + 1)) {
-      const offset = at
       const isShared = [...before].some(([other, same]) => same === checksum && other !== id)
-      const isDebugInfo = sections.some(([start = 0, length = 0]) => offset >= start && offset < start + length)
+      const isDebugInfo = sections.some(([start = 0, length = 0]) => at >= start && at < start + length)
       if (fresh === undefined || isShared || !isDebugInfo) return undefined
-      patched.write(fresh, offset, 'hex')
+      patched.write(fresh, at, 'hex')
       isPatched = true
     }
   }

@@ -114,8 +114,7 @@ class CompileSecondKeys implements SecondKeys {
     const isWorthIt = () => !hasPeers || keys.asks()
     let isMiss = false
     try {
-      const ofFiles = this.#ofFiles()
-      if (ofFiles !== undefined) yield* this.#lookupsOf(ofFiles, manifests, hasPeers && keys.expectsMiss)
+      yield* this.#lookupsOf(this.#ofFiles(), manifests, hasPeers && keys.expectsMiss)
       if (!this.isComplete) await this.#preprocessInTurn(isWorthIt)
       for (const candidate of this.#ofText ?? []) yield* this.#lookupsOf(candidate, manifests, false)
       isMiss = true
@@ -144,7 +143,7 @@ class CompileSecondKeys implements SecondKeys {
   }
 
   manifests(result: CompileResult): readonly SecondKeyManifest[] {
-    const candidates = [this.#ofFiles() ?? [], this.#ofText ?? []].flat()
+    const candidates = [this.#ofFiles(), ...(this.#ofText ?? [])]
     const manifests = candidates.flatMap(({ places, compile }) => {
       const manifest = manifestOf(compile, result)
       const bytes = manifest && encode(manifest)
@@ -153,7 +152,7 @@ class CompileSecondKeys implements SecondKeys {
     return [...manifests, { ...this.#marker(), name: SECOND_KEY, bytes: encode({}), isConstant: true }]
   }
 
-  #candidateOfFiles(): Candidate | undefined {
+  #candidateOfFiles(): Candidate {
     const { invocation, description, rules, sources, rename } = this.#compile
     const blanked = rules.ignoresComments ? digestWithoutComments(sources, rename) : undefined
     const digest = sha256(`${blanked !== undefined} ${blanked ?? digestFiles(sources.files, false, rename)}`)
