@@ -18,7 +18,7 @@ export interface HostInit {
   readonly name: string
   /** The host's own disk, as it were. */
   readonly folder: string
-  /** Folders of the other hosts: out of sight here. */
+  /** Directories that this host must not see, such as those of the other hosts. */
   readonly hidden: readonly string[]
   /** Folders in front of PATH. */
   readonly programs: readonly string[]

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { cpSync, existsSync, mkdirSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { tmpdir, userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type CpuGroup, cpuGroups } from './cpu-group.ts'
@@ -41,6 +41,8 @@ export interface LabInit {
 
 const REPOSITORY = join(dirname(fileURLToPath(import.meta.url)), '../..')
 const PROGRAMS = [join(REPOSITORY, 'bin'), join(REPOSITORY, 'node_modules/.bin')]
+/** It lists the user's conda environments, whose compilers the node of every host would find and offer. */
+const CONDA = join(userInfo().homedir, '.conda')
 
 const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
@@ -75,7 +77,7 @@ export function createLab(init: LabInit): Lab {
     const [share, count] = [init.quota, init.cores].map((each) => (typeof each === 'object' ? each[index] : each))
     const group = control?.create(`${name}-${host}`, share)
     if (group !== undefined) groups.push(group)
-    const hidden = names.filter((other) => other !== host).map(folderOf)
+    const hidden = [...names.filter((other) => other !== host).map(folderOf), ...[CONDA].filter(existsSync)]
     const system = systemOf(init, index + 1)?.(folderOf(host))
     const isDivided = count !== undefined && group !== undefined && share !== undefined
     const cores = isDivided
