@@ -6,13 +6,16 @@ import { after, before, suite, test } from 'node:test'
 import { programsMissing } from '../../lab/support.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { type Change, WITH_EFFECT, WITHOUT_EFFECT } from './changes.ts'
-import { EditedProject } from './edited-compile.ts'
+import { coldBuild, EditedProject } from './edited-compile.ts'
 
 const skip = programsMissing('gcc', 'g++', 'clang', 'clang++')
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-changes-')))
 let node: LoopbackNode
+let cold: string
 before(async () => {
-  if (!skip) node = await startLoopbackNode(folder, 'client')
+  if (skip) return
+  node = await startLoopbackNode(folder, 'client')
+  cold = await coldBuild(folder, node)
 })
 after(async () => {
   if (node) await stopLoopbackNodes([node])
@@ -21,44 +24,53 @@ after(async () => {
 
 let rows = 0
 
+/** With another command, only the keys of the text can find a result. After a cold build, there are only its files. */
+const ROUTES = { text: 'by its text', files: 'by its files' }
+type Route = keyof typeof ROUTES
+
 /** Returns a function that writes one side of a change, and gives its command line. */
-function sidesOf(project: EditedProject, compiler: string, { source = 'a.c', files, options = '' }: Change) {
+function sidesOf(project: EditedProject, compiler: string, route: Route, change: Change) {
+  const { source = 'a.c', files, options = '' } = change
   const own = `int row${++rows};\n` // No row may find the result of another.
   return (side: 0 | 1) => {
     const chosen = (text: string) => text.replace(/«([^|]*)\|([^»]*)»/g, (_, ...sides) => sides[side])
     const texts = Object.entries(files).map(([name, text]) => [name, chosen(text) + (name === source ? own : '')])
     project.write(Object.fromEntries(texts))
+    project.build = route === 'files' ? cold : undefined
+    const other = route === 'text' && side === 1 ? ['-DOTHER_COMMAND'] : []
     const driver = source === 'a.c' ? compiler : { gcc: 'g++', clang: 'clang++' }[compiler]
-    return [`${driver}`, '-c', ...(chosen(options).match(/\S+/g) ?? []), source]
+    return [`${driver}`, '-c', ...(chosen(options).match(/\S+/g) ?? []), ...other, source]
   }
 }
 
-for (const compiler of ['gcc', 'clang']) {
-  const applies = ({ only = compiler as Change['only'] }: Change) => only === compiler
+for (const compiler of ['gcc', 'clang'] as const) {
+  for (const route of Object.keys(ROUTES) as Route[]) {
+    const applies = ({ only = compiler, needs = route }: Change) => only === compiler && needs === route
 
-  suite(`with ${compiler}, no compile follows a change of`, { skip }, () => {
-    for (const change of WITHOUT_EFFECT.filter(applies)) {
-      test(change.name, async () => {
-        const project = new EditedProject(folder, node)
-        const side = sidesOf(project, compiler, change)
-        assert.equal((await project.compare(side(0))).cache, null)
-        const job = await project.compare(side(1))
-        assert.deepEqual([job.cache, job.noEffect !== undefined], ['local', true])
-        assert.equal((await project.compare(side(1))).noEffect, undefined, 'it has been stored under its first key')
-      })
-    }
-  })
+    suite(`with ${compiler}, a result is found ${ROUTES[route]} after a change of`, { skip }, () => {
+      for (const change of WITHOUT_EFFECT.filter(applies)) {
+        test(change.name, async () => {
+          const project = new EditedProject(folder, node)
+          const side = sidesOf(project, compiler, route, change)
+          assert.equal((await project.compare(side(0))).cache, null)
+          const job = await project.compare(side(1))
+          assert.deepEqual([job.cache, job.noEffect !== undefined], ['local', true])
+          assert.equal((await project.compare(side(1))).noEffect, undefined, 'it has been stored under its first key')
+        })
+      }
+    })
 
-  suite(`with ${compiler}, a compile follows a change of`, { skip }, () => {
-    for (const change of WITH_EFFECT.filter(applies)) {
-      test(change.name, async () => {
-        const project = new EditedProject(folder, node)
-        const side = sidesOf(project, compiler, change)
-        const first = await project.compile(side(0))
-        const second = await project.compile(side(1))
-        assert.deepEqual([first.ended.exitCode, second.job.cache], [0, null])
-        assert.notDeepEqual(second.ended, first.ended, 'the change has an effect')
-      })
-    }
-  })
+    suite(`with ${compiler}, no result is found ${ROUTES[route]} after a change of`, { skip }, () => {
+      for (const change of WITH_EFFECT.filter(applies)) {
+        test(change.name, async () => {
+          const project = new EditedProject(folder, node)
+          const side = sidesOf(project, compiler, route, change)
+          const first = await project.compile(side(0))
+          const second = await project.compile(side(1))
+          assert.deepEqual([first.ended.exitCode, second.job.cache], [0, null])
+          assert.notDeepEqual(second.ended, first.ended, 'the change has an effect')
+        })
+      }
+    })
+  }
 }

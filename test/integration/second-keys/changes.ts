@@ -7,6 +7,8 @@ export interface Change {
   readonly options?: string
   /** Both by default. */
   readonly only?: 'gcc' | 'clang'
+  /** Set if the result is found only by the key of its preprocessed text, or only by its files. */
+  readonly needs?: 'text' | 'files'
 }
 
 const USES_API = '#include "api.h"\nint f(int x) { return limit() + x; }\n'
@@ -18,7 +20,7 @@ const cxx = (text: string, more = {}) => ({ source: 'a.cpp', files: { 'a.cpp': t
 /** These cost no compile. */
 export const WITHOUT_EFFECT: readonly Change[] = [
   { name: 'a word in a comment', files: api('/* «Retruns|Returns» the limit. */\n'), options: '-g -Wall -Wextra -MD' },
-  { name: 'a word in a comment, with -g3', files: api('// «One|Two»\n'), options: '-g3' },
+  { name: 'a word in a comment, with -g3', files: api('// «One|Two»\n'), options: '-g3', needs: 'files' },
   { name: 'a comment, with sanitizers', files: api('// «One|Two»\n'), options: '-fsanitize=address,undefined' },
   { name: 'a new comment line', files: api('«|/* New. */\n»'), options: '-O2 -Wall' },
   { name: 'lines that move in a function', files: source('int f(int x) {\n«|\n\n»  return x;\n}\n'), options: '-O2' },
@@ -27,7 +29,8 @@ export const WITHOUT_EFFECT: readonly Change[] = [
   { name: 'a new macro', files: api('', '«|#define NEW(x) x\n»'), options: '-g' },
   { name: 'a macro that only an unused one uses', files: api('#define A «1|2»\n#define B A\n') },
   { name: 'a branch that is not taken', files: api('#ifdef _WIN32\nint «a|b»;\n#endif\n'), options: '-g' },
-  { name: 'a condition', files: api('#if 1 «|&& !defined(__sun)»\nint a;\n#endif\n'), options: '-g' },
+  { name: 'a condition', files: api('#if 1 «|&& !defined(__sun)»\nint a;\n#endif\n'), options: '-g', needs: 'text' },
+  { name: 'a macro in a branch that is not taken', files: api('#ifdef _WIN32\n#define x «1|2»\n#endif\n') },
   {
     name: 'a header that is never opened',
     files: { ...api('#ifdef _WIN32\n#include "win.h"\n#endif\n'), 'win.h': 'int «a|b»;\n' },
@@ -37,14 +40,15 @@ export const WITHOUT_EFFECT: readonly Change[] = [
     name: 'a new header with only macros',
     files: { ...api('', '«|#include "new.h"\n»'), 'new.h': '#define NEW 1\n' },
     options: '-g -MMD -MP',
+    needs: 'text',
   },
   {
     name: 'lines that move in a header which the debug information does not name',
     files: { 'a.c': '#include "other.h"\nint n;\n', 'other.h': '«|\n»int unused(void);\n' },
     options: '-g',
   },
-  { name: 'a new value of an unused -D', files: api(''), options: '-g -DCOMMIT=«1a|2b»' },
-  { name: 'a new -I', files: { ...api(''), 'more/x.h': '' }, options: '-g -MD «|-Imore»' },
+  { name: 'a new value of an unused -D', files: api(''), options: '-g -DCOMMIT=«1a|2b»', needs: 'text' },
+  { name: 'a new -I', files: { ...api(''), 'more/x.h': '' }, options: '-g -MD «|-Imore»', needs: 'text' },
   { name: 'colours', files: api(''), options: '-g «|-fdiagnostics-color=always»' },
   { name: 'the names of the outputs', files: api(''), options: '-g -MD -MP -MT «a|a/much/longer/target».o -o «a|b».o' },
   { name: 'a dependency file that is new', files: api(''), options: '«|-MD»' },
@@ -53,13 +57,20 @@ export const WITHOUT_EFFECT: readonly Change[] = [
     name: 'a comment beside a warning in another file',
     files: { 'a.c': '#include "api.h"\nint f(void) { int unused; return limit(); }\n', 'api.h': `// «a|b»\n${LIMIT}` },
     options: '-Wall',
+    needs: 'files',
   },
   {
     name: 'the name of an object with warnings',
     files: source('int f(void) { int u; }\n'),
     options: '-g -Wall -o «a|b».o',
+    needs: 'files',
   },
   { name: 'a comment in C++', ...cxx('#include <vector>\n/** «a|b» */\nstd::vector<int> v(3);\n'), options: '-g' },
+  {
+    name: 'a version number beside system headers',
+    files: api('#include <stdio.h>\n#include <math.h>\n#define API_PATCH «1|2»\n#define API_HEX (API_PATCH << 8)\n'),
+    options: '-O2 -g',
+  },
   { name: 'a macro in C++', ...cxx('#include <utility>\n«|#define X\n»std::pair<int, int> p;\n'), options: '-O2' },
 ]
 
@@ -69,8 +80,47 @@ const IF_BODY = 'void g(void);\nvoid f(int x) {\n  if (x)\n    g();\n'
 const FALLS = (comment: string) =>
   `void g(void);\nvoid f(int x) {\n  switch (x) {\n  case 1:\n    g();\n${comment}\n  case 2:\n    g();\n  }\n}\n`
 
-/** These leave the tokens as they are, but change the object or the messages. */
+const JOINS = '#define JOIN(a, b) a##b\n'
+
+/** These leave the tokens or the lines of code as they are, but change the object or the messages. */
 export const WITH_EFFECT: readonly Change[] = [
+  { name: 'a macro that another one expands', files: api('#define A «1|2»\n#define B A\n', 'int n = B;\n') },
+  { name: 'a macro that is tested', files: api('#define A «1|2»\n#if A == 1\nint a;\n#else\nint b;\n#endif\n') },
+  { name: 'a macro that is removed before a test', files: api('«#define A|»\n#ifdef A\nint a;\n#endif\n') },
+  { name: 'a macro whose name is pasted', files: api(`${JOINS}#define ONE_TWO «1|2»\n`, 'int n = JOIN(ONE, _TWO);\n') },
+  {
+    name: 'a macro whose name a system header pastes',
+    files: {
+      'a.c': '#include "m.h"\n#include <s.h>\n',
+      'm.h': '#define ONE_TWO «1|2»\n',
+      's/s.h': `${JOINS}int n = JOIN(ONE, _TWO);\n`,
+    },
+    options: '-isystem s',
+  },
+  { name: 'the place of a definition', files: api('«#define a b\n|»int a;\n«|#define a b\n»') },
+  { name: 'a macro in a branch that is taken', files: api('#if 1\n#define a «b|c»\n#endif\nint a;\n') },
+  { name: 'a branch that is taken and now empty', files: api('#if 1\n«int a;|»\n#endif\n') },
+  {
+    name: 'a branch within the arguments of a macro',
+    files: api('#define ID(x) x\nID(\n#if 0\n)\n#endif\nint «a|b»;\n#if 1\n)\n#endif\n'),
+  },
+  { name: 'a line that a macro expands', files: api('#define HERE __LINE__\n«|\n»int n = HERE;\n') },
+  { name: 'a line that a condition tests', files: api('«|\n»#if __LINE__ == 1\nint a;\n#endif\n') },
+  {
+    name: 'the start of a comment',
+    files: api('«/*|»\nconst /* a */ int n = 1;\nconst int *p = &n;\n'),
+    options: '-g',
+  },
+  { name: 'a line after a splice', files: api('int g(int a) { return +\\\n«\n|»+a; }\n') },
+  {
+    name: 'a comment that tells two headers apart',
+    files: {
+      'a.c': 'int n = 0\n#include "x.h"\n#include "y.h"\n;\n',
+      'x.h': '#pragma once\n+ 1\n',
+      'y.h': '#pragma once\n+ 1\n«// y\n|»',
+    },
+    only: 'gcc',
+  },
   { name: 'a line in debug information', files: api('«|\n»'), options: '-g' },
   { name: 'a column in debug information', files: source('int «| »n;\n'), options: '-g', only: 'gcc' },
   { name: 'a column after a comment', files: source('int f(int x) { /* «a|bb» */ return x; }\n'), options: '-g' },

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { JobStatus } from '../../../src/status/job-listing.ts'
+import { FIRST_COMPILES_MAX } from '../../../src/tools/cc/second-keys/attempts.ts'
 import { runCommand } from '../../lab/command.ts'
 import { nextFileTime } from '../../lab/file-time.ts'
 import { jobsOfBuild } from '../../lab/nodes.ts'
@@ -11,11 +12,13 @@ import { machineEnvironment } from '../oracle/oracle-mesh.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../../bin/hgbuild')
 
-/** A directory whose files change between compiles. Each compile is a build of its own. */
+/** A directory whose files change between compiles. */
 export class EditedProject {
   readonly cwd: string
   /** The node that serves the next compile. */
   node: LoopbackNode
+  /** The build that the next compile belongs to. By default, each is a build of its own. */
+  build: string | undefined
   #builds = 0
 
   constructor(folder: string, node: LoopbackNode) {
@@ -32,11 +35,12 @@ export class EditedProject {
   }
 
   async compile(argv: readonly string[], options: readonly string[] = []) {
-    const build = `${this.cwd.slice(-6)}-${++this.#builds}`
+    const build = this.build ?? `${this.cwd.slice(-6)}-${++this.#builds}`
     await nextFileTime()
+    const since = Date.now()
     const env = { ...this.node.env, HG_NODE_STARTED: '1', HG_BUILD: build }
     const ended = await this.#run([HGBUILD, '--quiet', ...options, ...argv], env)
-    const [job] = await jobsOfBuild(this.node, build, 50)
+    const job = (await jobsOfBuild(this.node, build, 50)).find(({ startedAt }) => startedAt >= since)
     assert.ok(job, `the node saw ${argv.join(' ')}`)
     return { ended, job }
   }
@@ -56,6 +60,17 @@ export class EditedProject {
     const shown = outputs.map(([name, bytes]) => [name, name.endsWith('.d') ? `${bytes}` : hash('sha256', bytes)])
     return { exitCode, stdout, stderr, outputs: Object.fromEntries(shown) }
   }
+}
+
+/** Begins a build whose further compiles are not preprocessed, as most of a cold build are not. Returns its name. */
+export async function coldBuild(folder: string, node: LoopbackNode): Promise<string> {
+  const project = new EditedProject(folder, node)
+  project.build = `cold-${project.cwd.slice(-6)}`
+  for (let at = 0; at < FIRST_COMPILES_MAX; at += 1) {
+    project.write({ [`s${at}.c`]: 'int n;\n' })
+    await project.compile(['gcc', '-c', `s${at}.c`, '-o', 'a.o', `-Dn=${project.build.replace('-', '_')}`])
+  }
+  return project.build
 }
 
 /** All that the commands of these tests may write. */

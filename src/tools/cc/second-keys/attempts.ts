@@ -3,6 +3,8 @@ import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../../base/collections/memoize.ts'
 import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { LookupThrottle } from '../../../execution/serving/lookup-throttle.ts'
+import { EarlierCompiles } from './earlier-compiles.ts'
+import type { KeyedCompile } from './manifest.ts'
 
 /** What a run of the preprocessor has shown of a compile. */
 export interface PreprocessedCompile {
@@ -13,6 +15,8 @@ export interface PreprocessedCompile {
   readonly positions: ReadonlyMap<string, Sha256Hex>
   readonly macros: Sha256Hex
   readonly dependencies: Uint8Array | undefined
+  /** An earlier compile that would have had the same text, with the positions of its lines. */
+  readonly earlier: Pick<KeyedCompile, 'key' | 'description' | 'sources' | 'positions'> | undefined
 }
 
 /** Whether second keys have been worth their cost in one build. */
@@ -25,7 +29,7 @@ export interface BuildAttempts {
   firstCompiles: number
 }
 
-const FIRST_COMPILES_MAX = 4
+export const FIRST_COMPILES_MAX = 4
 const BUILDS_MAX = 64
 /** More than are looked up or compiled at one time. */
 const TEXTS_MAX = 512
@@ -36,6 +40,7 @@ export class SecondKeyAttempts {
   readonly turns: Slots
   /** A guess and the build's own call share one run of the preprocessor. */
   readonly texts = lruCache<string, PreprocessedCompile>(TEXTS_MAX)
+  readonly earlier = new EarlierCompiles()
   readonly #builds = lruCache<string, BuildAttempts>(BUILDS_MAX)
 
   constructor(cores: number) {

@@ -15,6 +15,8 @@ export interface FileFacts {
   readonly lines: () => SourceLines | undefined
   /** All that are outside its comments. */
   readonly words: () => ReadonlySet<string>
+  /** The same without the lines that define or undefine a macro. */
+  readonly wordsOutsideMacros: () => ReadonlySet<string>
   readonly testsForHeaders: () => boolean
   /** Whether it has a condition that earlier declarations can change, which only the compiler proper sees. */
   readonly dependsOnDeclarations: () => boolean
@@ -22,6 +24,9 @@ export interface FileFacts {
 
 const ASKS_FOR_DECLARATION =
   /__is_identifier|__has_(?:constexpr_)?builtin\b(?<!(?:define|ifn?def|defined)[ \t(]{1,9}\w{13,23})(?![ \t]*\([ \t]*__builtin_)/
+
+/** A comment or a raw string may end in a line that only looks like a definition. */
+const MACRO_LINES = /^[ \t]*#[ \t]*(?:define|undef)[ \t](?!.*(?:\*\/|\)[^\s()\\]{0,16}")).*/gm
 
 /** The headers that the compiles of one part of a build have in common. Their facts take several times this much memory. */
 const FILES_MAX_BYTES = 8 * 1024 * 1024
@@ -38,6 +43,9 @@ export function fileFacts({ files, contents }: Sources, index: number): FileFact
     bytes: bytes.length,
     lines: lazy(() => (bytes.length > LEXED_MAX_BYTES ? undefined : sourceLines(asBuffer(bytes).toString('latin1')))),
     words: lazy(() => new Set(readingsWithoutComments(bytes).flatMap(wordsIn))),
+    wordsOutsideMacros: lazy(
+      () => new Set(readingsWithoutComments(bytes).flatMap((text) => wordsIn(text.replace(MACRO_LINES, '')))),
+    ),
     testsForHeaders: mentions(/__has_include/),
     dependsOnDeclarations: mentions(ASKS_FOR_DECLARATION),
   }

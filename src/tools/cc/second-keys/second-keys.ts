@@ -26,6 +26,7 @@ import type { QueriedCompile } from '../plans/input-queries.ts'
 import type { ResultCheck } from '../plans/result-check.ts'
 import type { PackedTree } from '../plans/tree-packer.ts'
 import type { PreprocessedCompile, SecondKeyAttempts } from './attempts.ts'
+import type { EarlierCompile } from './earlier-compiles.ts'
 import { dependencyArguments, keyArguments, keyRules } from './key-rules.ts'
 import {
   adaptedResult,
@@ -33,6 +34,7 @@ import {
   type KeyedCompile,
   manifestOf,
   SECOND_MANIFEST_MAX_BYTES,
+  type SecondManifest,
 } from './manifest.ts'
 import { digestWithoutComments } from './source-digest.ts'
 import { preprocessForKeys } from './text-keys.ts'
@@ -54,7 +56,7 @@ export function secondKeysOf(components: CcComponents, init: SecondKeysInit): Se
     return undefined
   const { files, nonHeaders } = Tree.of(description.tree)
   if (nonHeaders.some(({ path }) => isPrecompiledName(path))) return undefined
-  const sources = { files, contents: tree.shipment.contents }
+  const sources = secondKeyAttempts.earlier.keeping({ files, contents: tree.shipment.contents })
   const rename = description.root === undefined ? asItIs : withoutRoot(description.root)
   const compile = { key, description, invocation, rules, sources, rename }
   return new CompileSecondKeys(components, secondKeyAttempts, init, compile)
@@ -86,9 +88,28 @@ class CompileSecondKeys implements SecondKeys {
   readonly #marker = lazy(() =>
     placesOf(this.#keyOf('source', { args: this.#args().compiling, date: undefined }, sha256('')), 1),
   )
+  readonly #withoutComments = lazy(() => {
+    const { rules, sources, rename } = this.#compile
+    return rules.ignoresComments ? digestWithoutComments(sources, rename) : undefined
+  })
+  readonly #tree = lazy(() => ({
+    files: [],
+    links: this.#compile.description.tree.links,
+    folders: foldersForInputs(this.#compile),
+  }))
+  /** Equal for the compiles in this directory that differ only in their files and outputs. */
+  readonly #command = lazy(() => {
+    const { cwd, root } = this.#compile.description
+    return this.#keyOf(
+      'command',
+      { args: this.#args().withPreprocessing, tree: this.#tree() },
+      sha256(`${root}\0${cwd}`),
+    )
+  })
   readonly #ofFiles = lazy(() => this.#candidateOfFiles())
   /** Undefined until the preprocessor has run. */
   #ofText: readonly Candidate[] | undefined
+  #ofEarlier: Lookup | undefined
 
   constructor(components: CcComponents, attempts: SecondKeyAttempts, init: SecondKeysInit, compile: KeyedCompile) {
     this.#components = components
@@ -111,11 +132,11 @@ class CompileSecondKeys implements SecondKeys {
     sources.note(isMarked)
     this.isUrgent = !isMarked && !hasPeers && (isTypedByUser(call) || attempts.firstCompiles-- > 0)
     if (!isMarked) return
-    const isWorthIt = () => !hasPeers || keys.asks()
     let isMiss = false
     try {
       yield* this.#lookupsOf(this.#ofFiles(), manifests, hasPeers && keys.expectsMiss)
-      if (!this.isComplete) await this.#preprocessInTurn(isWorthIt)
+      if (!this.isComplete) await this.#preprocessInTurn(() => !hasPeers || keys.asks())
+      if (this.#ofEarlier !== undefined) yield this.#ofEarlier
       for (const candidate of this.#ofText ?? []) yield* this.#lookupsOf(candidate, manifests, false)
       isMiss = true
     } finally {
@@ -126,23 +147,18 @@ class CompileSecondKeys implements SecondKeys {
   async *#lookupsOf(candidate: Candidate, manifests: Manifests, staysHere: boolean): AsyncIterable<Lookup> {
     for await (const { bytes, isLocal } of manifestsAt(candidate.places, manifests, staysHere)) {
       const earlier = bytes.length <= SECOND_MANIFEST_MAX_BYTES ? decodeAs(isSecondManifest, bytes) : undefined
-      if (earlier === undefined || earlier.key === this.#compile.key) continue
-      yield {
-        ...relocatedForm(earlier.site, earlier.outputs),
-        key: earlier.key,
-        isLocal,
-        // A large object may have been evicted since it was found.
-        fromStored: (stored) => ifThere(() => adaptedResult(candidate.compile, earlier, stored)),
-      }
+      if (earlier !== undefined && earlier.key !== this.#compile.key)
+        yield { ...lookupOf(candidate.compile, earlier), isLocal }
     }
   }
 
   async complete(): Promise<void> {
     this.#ofFiles() // While the files are as they were.
-    if (!this.isComplete) await this.#preprocess()
+    if (!this.isComplete) await this.#preprocess([])
   }
 
   manifests(result: CompileResult): readonly SecondKeyManifest[] {
+    if (this.#compile.rules.mayUseText) this.#attempts.earlier.remember(this.#command(), this.#compile)
     const candidates = [this.#ofFiles(), ...(this.#ofText ?? [])]
     const manifests = candidates.flatMap(({ places, compile }) => {
       const manifest = manifestOf(compile, result)
@@ -153,33 +169,46 @@ class CompileSecondKeys implements SecondKeys {
   }
 
   #candidateOfFiles(): Candidate {
-    const { invocation, description, rules, sources, rename } = this.#compile
-    const blanked = rules.ignoresComments ? digestWithoutComments(sources, rename) : undefined
+    const { invocation, sources, rename } = this.#compile
+    const blanked = this.#withoutComments()
     const digest = sha256(`${blanked !== undefined} ${blanked ?? digestFiles(sources.files, false, rename)}`)
     const args = [...this.#args().withPreprocessing, ...dependencyArguments(invocation)]
-    const tree = { files: [], links: description.tree.links, folders: foldersForInputs(this.#compile) }
-    return { places: placesOf(this.#keyOf('files', { args, tree }, digest)), compile: this.#compile }
+    return { places: placesOf(this.#keyOf('files', { args, tree: this.#tree() }, digest)), compile: this.#compile }
   }
 
   async #preprocessInTurn(isWorthIt: () => boolean): Promise<void> {
     const { launcher, guess } = this.#init.call
     const closed = launcher?.closed ?? guess?.cancelled
-    if (closed === undefined) return
+    const { key, sources } = this.#compile
+    const { earlier: compiles } = this.#attempts
+    // A file whose comments may be read is not only source text.
+    const known = this.#withoutComments() === undefined ? [] : compiles.of(this.#command(), sources)
+    const earlier = known.filter((each) => each.key !== key)
+    const mustMiss = () => earlier.length > 0 && earlier.every((each) => compiles.hasOtherCode(each, sources))
+    if (closed === undefined || mustMiss()) return
     const turn = await slotFor(launcher ?? { closed }, this.#attempts.turns)
     try {
-      if (isWorthIt()) await this.#preprocess()
+      if (!mustMiss() && isWorthIt()) await this.#preprocess(earlier)
     } finally {
       turn.release()
     }
   }
 
-  async #preprocess(): Promise<void> {
+  async #preprocess(earlier: readonly EarlierCompile[]): Promise<void> {
     const { texts } = this.#attempts
     const { call, check, key, invocation } = this.#init
     const name = sha256([key, call.hello.cwd, ...invocation.args].join('\0'))
-    const text = texts.get(name) ?? (await preprocessForKeys(this.#components, call, this.#compile, check))
+    const text = texts.get(name) ?? (await preprocessForKeys(this.#components, call, this.#compile, check, earlier))
     if (text !== undefined) texts.set(name, text)
     this.#ofText = text === undefined ? [] : this.#candidatesOf(text)
+    if (text?.earlier === undefined) return
+    // A result with messages does not fit this manifest, because they may depend on any macro.
+    const manifest = manifestOf({ ...this.#compile, ...text.earlier }, NO_MESSAGES)
+    const { macros, dependencies, positions } = text
+    this.#ofEarlier = manifest && {
+      ...lookupOf({ ...this.#compile, macros, dependencies, positions }, manifest),
+      isLocal: true,
+    }
   }
 
   #candidatesOf({ exact, movable, positions, macros, dependencies }: PreprocessedCompile): readonly Candidate[] {
@@ -197,6 +226,17 @@ class CompileSecondKeys implements SecondKeys {
     const { description } = this.#compile
     const facts = [`${ENCODING} ${kind}`, ...(description.facts ?? [])]
     return actionKey({ ...description, tree: NO_FILES, outputs: [], facts, ...changes }, contents)
+  }
+}
+
+const NO_MESSAGES = { outputs: new Map(), stdout: new Uint8Array(), stderr: new Uint8Array() }
+
+function lookupOf(compile: KeyedCompile, earlier: SecondManifest): Lookup {
+  return {
+    ...relocatedForm(earlier.site, earlier.outputs),
+    key: earlier.key,
+    // A large object may have been evicted since it was found.
+    fromStored: (stored) => ifThere(() => adaptedResult(compile, earlier, stored)),
   }
 }
 

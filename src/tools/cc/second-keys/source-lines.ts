@@ -13,6 +13,8 @@ interface Line {
   readonly kind: 'empty' | 'directive' | 'code'
   /** As it is written, without a comment at its end. */
   readonly text: string
+  /** The same with spaces in place of its comments. */
+  readonly code: string
   readonly indentation: string | undefined
   readonly section: number
   /** Whether it continues the directive of the line before. */
@@ -22,9 +24,12 @@ interface Line {
 interface Section {
   /** Its code, without comments. */
   code: string
+  /** How many conditionals enclose it. */
+  readonly nesting: number
 }
 
-const CONDITIONAL = /^\s*#\s*(?:if|el|endif)/
+const CONDITIONAL = /^\s*#\s*(if|el|endif)/
+const NESTING: Readonly<Record<string, number>> = { if: 1, el: 0, endif: -1 }
 /** clang complains of Unicode spaces and of an editor's placeholders only when it compiles. */
 const QUIET_WHEN_PREPROCESSING = /[\x80-\xff]|\\[uUN]|<#/
 const BOM = '\xef\xbb\xbf'
@@ -46,7 +51,7 @@ export function sourceLines(text: string): SourceLines | undefined {
     until = to
   }
   const withoutComments = (parts.join('') + text.slice(until)).split('\n')
-  let section: Section = { code: '' }
+  let section: Section = { code: '', nesting: 0 }
   const sections = [section]
   let hasOddDirective = false
   let open: Line['kind'] | undefined
@@ -55,8 +60,9 @@ export function sourceLines(text: string): SourceLines | undefined {
     const shown = blanked.slice(0, trimmedLength(blanked))
     const code = (at === 0 && shown.startsWith(BOM) ? shown.slice(BOM.length) : shown).replaceAll(KEPT, ' ')
     const isDirective = open === undefined && /^\s*#/.test(code)
-    if (isDirective && CONDITIONAL.test(code)) {
-      section = { code: '' }
+    const nests = isDirective ? NESTING[CONDITIONAL.exec(code)?.[1] ?? ''] : undefined
+    if (nests !== undefined) {
+      section = { code: '', nesting: section.nesting + nests }
       sections.push(section)
     }
     const begun = open ?? (isDirective && !/^\s*#\s*pragma/.test(code) ? 'directive' : 'code')
@@ -67,7 +73,7 @@ export function sourceLines(text: string): SourceLines | undefined {
     hasOddDirective ||= kind === 'directive' && QUIET_WHEN_PREPROCESSING.test(code)
     if (kind === 'code') section.code += `${code}\n`
     const indentation = /^[ \t\v\f]*(?=\S)/.exec(written)?.[0]
-    return { kind, text: written.slice(0, shown.length), indentation, section: sections.length - 1, continues }
+    return { kind, text: written.slice(0, shown.length), code, indentation, section: sections.length - 1, continues }
   })
   if (hasOddDirective) return undefined
   const hasLineComment = comments.some(({ from }) => text.startsWith('//', from))
@@ -106,22 +112,26 @@ export interface CompiledLines {
   readonly offsets: ReadonlyMap<number, number>
 }
 
-/**
- * `printed` are the sections from which the preprocessor has printed something. With `countsGaps`, the digest also covers what
- * warnings about misleading indentation see between two lines of code: directives, and the indentation of any text.
- */
-export function compiledLines(source: SourceLines, printed: ReadonlySet<number>, countsGaps: boolean): CompiledLines {
+/** The sections that the compiler may have read. `printed` are those from which the preprocessor has printed something. */
+export function countedSections(source: SourceLines, printed: ReadonlySet<number>): ReadonlySet<number> {
   const counted = new Set<number>()
   let depth = 0
-  let code = ''
   for (const [at, section] of source.sections.entries()) {
     const brackets = bracketsIn(section.code)
     // The arguments of a macro are printed where its name is.
     if (!printed.has(at) && depth === 0 && brackets.printsIfCompiled) continue
     counted.add(at)
     depth += brackets.depth
-    code += section.code
   }
+  return counted
+}
+
+/**
+ * With `countsGaps`, the digest also covers what warnings about misleading indentation see between two lines of code:
+ * directives, and the indentation of any text.
+ */
+export function compiledLines(source: SourceLines, counted: ReadonlySet<number>, countsGaps: boolean): CompiledLines {
+  const code = Array.from(counted, (at) => source.sections[at]?.code).join('')
   const [texts, numbers, offsets] = [[] as string[], [] as number[], new Map<number, number>()]
   const gap = new Set<string>()
   for (const [at, { kind, text, indentation, section }] of source.lines.entries()) {
@@ -147,13 +157,21 @@ export function wordsIn(text: string): readonly string[] {
 
 const BRACKETS = /"(?:[^"\\\n]|\\[\s\S])*"|'(?:[^'\\\n]|\\[\s\S])*'|^[ \t]*#(?:.*\\\n)*.*|[();{}=]/gm
 
-/** How many parentheses some code leaves open, and whether it has a token that no macro can swallow. */
-export function bracketsIn(code: string): { readonly depth: number; readonly printsIfCompiled: boolean } {
+export interface Brackets {
+  /** How many parentheses are left open. */
+  readonly depth: number
+  readonly isBalanced: boolean
+  /** Whether there is a token that no macro can swallow. */
+  readonly printsIfCompiled: boolean
+}
+
+export function bracketsIn(code: string): Brackets {
   let [depth, lowest, hasFreeToken] = [0, 0, false]
   for (const [token] of code.matchAll(BRACKETS)) {
     if (token === '(') depth += 1
     else if (token === ')') lowest = Math.min(lowest, --depth)
     else hasFreeToken ||= depth === 0 && token.length === 1 && token !== '#'
   }
-  return { depth, printsIfCompiled: hasFreeToken && lowest === 0 && !/^\s*\(/.test(code) }
+  const printsIfCompiled = hasFreeToken && lowest === 0 && !/^\s*\(/.test(code)
+  return { depth, isBalanced: depth === 0 && lowest === 0, printsIfCompiled }
 }

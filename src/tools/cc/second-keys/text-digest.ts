@@ -10,6 +10,7 @@ import {
   bracketsIn,
   type CompiledLines,
   compiledLines,
+  countedSections,
   directiveIn,
   type SourceLines,
   wordsIn,
@@ -25,6 +26,13 @@ export interface TextDigest {
   readonly macros: Sha256Hex
   /** Whether a file of the project uses `__has_include`. */
   readonly testsForHeaders: boolean
+  /** By their indexes in the input tree. */
+  readonly opened: ReadonlyMap<number, OpenedFile>
+  /** The file that each name in `positions` stands for. */
+  readonly named: ReadonlyMap<string, OpenedFile | undefined>
+  readonly definitions: readonly PrintedMacro[]
+  /** The macros that the project's code may expand. */
+  readonly used: ReadonlySet<string>
 }
 
 export interface TextDigestInit {
@@ -69,6 +77,7 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
 
   const digestOf = (file: OpenedFile) => compiled.get(file)?.digest ?? sources.files[file.index]?.digest
   const positions = new Map<string, Sha256Hex>()
+  const named = new Map<string, OpenedFile | undefined>()
   const parts: string[] = []
   const numbers = new Map<Inclusion | undefined, number>([[undefined, 0]])
   /** Numbers the inclusions that lead to code, so that those without any leave no trace. */
@@ -78,6 +87,7 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
       parts.push(`\0file ${numberOf(parent)} ${file?.isSystem} ${file && digestOf(file)} ${rename(name)}`)
       const lines = compiled.get(file)
       if (lines !== undefined) positions.set(rename(name), lines.positions)
+      named.set(rename(name), file)
       return numbers.size
     })
   for (const piece of pieces) {
@@ -100,6 +110,10 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
     positions,
     macros: sha256([...macros.map((macro) => macro.text), ...inclusionsIn(text, rename)].join('\n')),
     testsForHeaders: ofProject.some(({ facts }) => facts.testsForHeaders()),
+    opened,
+    named,
+    definitions: macros,
+    used,
   }
 }
 
@@ -135,7 +149,8 @@ const LATEST = new WeakMap<SourceLines, { readonly asked: string; readonly lines
 function linesOf({ printed }: OpenedFile, source: SourceLines, countsGaps: boolean): CompiledLines {
   const asked = `${countsGaps} ${[...printed]}`
   const latest = LATEST.get(source)
-  const lines = latest?.asked === asked ? latest.lines : compiledLines(source, printed, countsGaps)
+  const lines =
+    latest?.asked === asked ? latest.lines : compiledLines(source, countedSections(source, printed), countsGaps)
   LATEST.set(source, { asked, lines })
   return lines
 }

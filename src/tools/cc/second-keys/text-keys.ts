@@ -13,9 +13,11 @@ import { runCompiler } from '../plans/local-preprocessor.ts'
 import type { ResultCheck } from '../plans/result-check.ts'
 import { hiddenFromText } from '../preprocessed/hidden-from-text.ts'
 import type { PreprocessedCompile } from './attempts.ts'
+import type { EarlierCompile } from './earlier-compiles.ts'
 import { hasUnclearPragma, isColourOption, usesPositions } from './key-rules.ts'
 import type { KeyedCompile } from './manifest.ts'
-import { textDigest } from './text-digest.ts'
+import { textComparer } from './same-text.ts'
+import { type TextDigest, textDigest } from './text-digest.ts'
 
 /** Beyond this, gcc may run out of numbers for source locations, at a point that depends on every line. */
 const TEXT_MAX_BYTES = 16 * 1024 * 1024
@@ -26,6 +28,7 @@ export async function preprocessForKeys(
   call: Call,
   compile: KeyedCompile,
   check: Pick<ResultCheck, 'watchInputs' | 'areInputsUnchanged'>,
+  earlier: readonly EarlierCompile[],
 ): Promise<PreprocessedCompile | undefined> {
   const { invocation, description, rules, sources, rename } = compile
   const { family, dependency } = invocation
@@ -58,5 +61,30 @@ export async function preprocessForKeys(
     positions,
     macros,
     dependencies,
+    earlier: child.stderr.length > 0 ? undefined : sameEarlier(components, compile, read, { earlier, isBound }),
   }
+}
+
+/** Prefers a compile whose lines have not moved, because the object may record them. */
+function sameEarlier(
+  { secondKeyAttempts }: CcComponents,
+  { sources, rules }: KeyedCompile,
+  text: TextDigest,
+  { earlier, isBound }: { readonly earlier: readonly EarlierCompile[]; readonly isBound: boolean },
+): PreprocessedCompile['earlier'] {
+  const compare = textComparer({ text, files: sources.files, rules })
+  let found: PreprocessedCompile['earlier']
+  for (const compile of earlier) {
+    const comparison = compare(compile)
+    if (comparison.kind === 'unproven') {
+      for (const change of comparison.changesToCode) secondKeyAttempts?.earlier.noteChangeToCode(change)
+      continue
+    }
+    const { key, description, sources } = compile
+    if (comparison.moved.length === 0) return { key, description, sources }
+    const hasMoved = (name: string) => comparison.moved.some((file) => file === text.named.get(name))
+    const positions = new Map([...text.positions].filter(([name]) => !hasMoved(name)))
+    if (!isBound) found ??= { key, description, sources, positions }
+  }
+  return found
 }

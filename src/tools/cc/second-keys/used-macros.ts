@@ -14,6 +14,15 @@ const SPELLS_TYPES = ['bool']
 /** After so many names that were pasted from the words of other pasted ones, all macros count. */
 const PASTING_ROUNDS_MAX = 8
 
+/** Whether a macro may have an effect even if nothing mentions it. */
+export function isReadByCompiler(name: string): boolean {
+  return ALWAYS_USED.test(name) || SPELLS_TYPES.includes(name)
+}
+
+export function pastesTokens(definition: string): boolean {
+  return definition.includes('##') || definition.includes('%:%:')
+}
+
 /** The names of the macros that these words may expand, directly or through others. Adds the words of their definitions. */
 export function usedMacros(
   macros: readonly MacroLine[],
@@ -35,7 +44,7 @@ export function usedMacros(
       if (used.has(name)) continue
       for (const { text } of byName.get(name) ?? []) {
         used.add(name)
-        pastes ||= text.includes('##') || text.includes('%:%:')
+        pastes ||= pastesTokens(text)
         for (const word of wordsIn(text)) if (!words.has(word) && words.add(word)) pending.push(word)
       }
     }
@@ -46,7 +55,7 @@ export function usedMacros(
 }
 
 /** Whether `##` can make a name of these words. */
-function isMadeOf(name: string, words: ReadonlySet<string>): boolean {
+export function isMadeOf(name: string, words: Pick<ReadonlySet<string>, 'has'>): boolean {
   const reached = new Set([0])
   for (const from of reached)
     for (let to = from + 1; to <= name.length; to += 1) if (words.has(name.slice(from, to))) reached.add(to)

@@ -1,0 +1,59 @@
+import { lazy } from '../../../base/collections/memoize.ts'
+import type { OpenedFile } from './read-text.ts'
+import { wordsIn } from './source-lines.ts'
+import type { TextDigest } from './text-digest.ts'
+import { isMadeOf, isReadByCompiler, pastesTokens } from './used-macros.ts'
+
+/** Tells which names the preprocessor may have looked up in one compile, which its output does not show. */
+export class MacroReach {
+  readonly #text: TextDigest
+  /** For each word, the macros that have it in their bodies. */
+  readonly #users = lazy(() => {
+    const users = new Map<string, string[]>()
+    for (const { name, text } of this.#text.definitions) {
+      const [head = '', parameters = ''] = /^#\w+ [^\s(]+(?:\((.*?)\))?/.exec(text) ?? []
+      const replaced = wordsIn(parameters)
+      for (const word of wordsIn(text.slice(head.length)))
+        if (!replaced.includes(word)) users.getOrInsert(word, []).push(name)
+    }
+    return users
+  })
+  /** The files whose words `##` may have joined. Those of system headers always count. */
+  readonly #pastingFiles = lazy(() => {
+    const { definitions, opened, used } = this.#text
+    const pastes = definitions.some(({ name, text }) => used.has(name) && pastesTokens(text))
+    return [...opened.values()].filter(({ isSystem }) => pastes || isSystem)
+  })
+
+  constructor(text: TextDigest) {
+    this.#text = text
+  }
+
+  /** Whether any file may expand or test a macro of this name. */
+  mayBeUsed(name: string): boolean {
+    return isReadByCompiler(name) || this.#mayReach([...this.#text.opened.values()], name)
+  }
+
+  mayExpandLine(file: OpenedFile): boolean {
+    return this.#mayReach([file], '__LINE__')
+  }
+
+  #mayReach(files: readonly OpenedFile[], wanted: string): boolean {
+    const names = new Set([wanted])
+    for (const name of names) {
+      if (mentions(files, name) || this.#mayBePasted(name)) return true
+      for (const user of this.#users().get(name) ?? []) names.add(user)
+    }
+    return false
+  }
+
+  #mayBePasted(name: string): boolean {
+    const isPiece = (word: string) =>
+      /^\d+$/.test(word) || this.#users().has(word) || mentions(this.#pastingFiles(), word)
+    return isMadeOf(name, { has: (word) => word !== name && isPiece(word) })
+  }
+}
+
+function mentions(files: readonly OpenedFile[], word: string): boolean {
+  return files.some(({ facts }) => facts.wordsOutsideMacros().has(word))
+}

@@ -1,0 +1,147 @@
+import type { TreeFile } from '../../../action/input-tree.ts'
+import { factsOf } from '../../../action/tree-files.ts'
+import type { ChangedFile, EarlierCompile } from './earlier-compiles.ts'
+import type { KeyRules } from './key-rules.ts'
+import { MacroReach } from './macro-reach.ts'
+import type { OpenedFile, PrintedMacro } from './read-text.ts'
+import { bracketsIn, compiledLines, directiveIn, type SourceLines } from './source-lines.ts'
+import type { TextDigest } from './text-digest.ts'
+
+/** How an earlier compile relates to the present one. */
+export type Comparison =
+  /** Its text would have had the same digest. `moved` are the files whose lines of code had other numbers. */
+  | { readonly kind: 'same'; readonly moved: readonly OpenedFile[] }
+  | { readonly kind: 'unproven'; readonly changesToCode: readonly ChangedFile[] }
+
+export interface ComparisonInit {
+  /** Of the present compile. */
+  readonly text: TextDigest
+  readonly files: readonly TreeFile[]
+  readonly rules: Pick<KeyRules, 'countsGaps' | 'lacksLineComments'>
+}
+
+/**
+ * Makes a function that compares an earlier compile's files with the present ones, whose preprocessed text is known. If they
+ * differ only in comments, blank lines, skipped branches and macros that nothing can expand or test, then the preprocessor
+ * takes the same steps for both. So the earlier compile need not have been preprocessed.
+ */
+export function textComparer(init: ComparisonInit): (earlier: EarlierCompile) => Comparison {
+  const { text, files } = init
+  const reach = new MacroReach(text)
+  return ({ changes, hasSamePaths, sources }) => {
+    const changesToCode = changes.filter((change) => changesCode(change, text.opened.get(change.index)))
+    const unproven = { kind: 'unproven', changesToCode } as const
+    if (changesToCode.length > 0 || !hasSamePaths || !haveSameTwins(sources.files, files)) return unproven
+    const moved: OpenedFile[] = []
+    for (const { index, before } of changes) {
+      const [file, opened] = [files[index], text.opened.get(index)]
+      if (opened === undefined && file !== undefined && factsOf(file).isHeader) continue
+      const difference = opened && differenceOf(init, reach, opened, before())
+      if (opened === undefined || difference === 'unknown') return unproven
+      if (difference === 'positions') moved.push(opened)
+    }
+    return { kind: 'same', moved }
+  }
+}
+
+/** Whether a section from which the preprocessor has printed something had other code before. */
+function changesCode({ before }: ChangedFile, opened: OpenedFile | undefined): boolean {
+  const [now, old] = [opened?.source?.sections, opened?.source && before()?.sections]
+  if (opened === undefined || now === undefined || old === undefined) return false
+  const printed = [...opened.printed]
+  if (old.length === now.length) return printed.some((at) => old[at]?.code !== now[at]?.code)
+  const oldLines = new Set(old.flatMap(({ code }) => code.split('\n')))
+  return printed.some((at) => now[at]?.code.split('\n').some((line) => !oldLines.has(line)))
+}
+
+/** `#pragma once` takes files with equal contents and times for one. */
+function haveSameTwins(before: readonly TreeFile[], now: readonly TreeFile[]): boolean {
+  return [before, now].every((files) => {
+    const byDigest = Map.groupBy(files.keys(), (at) => files[at]?.digest)
+    const twins = [...byDigest.values()].filter(({ length }) => length > 1).flat()
+    return twins.every(
+      (at) => before[at]?.digest === now[at]?.digest && before[at]?.mtimeSeconds === now[at]?.mtimeSeconds,
+    )
+  })
+}
+
+function differenceOf(
+  { text, rules }: ComparisonInit,
+  reach: MacroReach,
+  file: OpenedFile,
+  before: SourceLines | undefined,
+): 'none' | 'positions' | 'unknown' {
+  const now = file.source
+  if (now === undefined || before?.sections.length !== now.sections.length) return 'unknown'
+  if (rules.lacksLineComments && before.hasLineComment) return 'unknown'
+  const live = liveSections(file, now, text.definitions)
+  const [oldLines, newLines] = [before, now].map((source) => compiledLines(source, live, rules.countsGaps))
+  if (oldLines?.digest !== newLines?.digest) return 'unknown'
+
+  const [oldSteps = [], newSteps = []] = [before, now].map((source) => stepsOf(source, live))
+  const changedMacros = new Set(
+    [...textsOf(oldSteps).symmetricDifference(textsOf(newSteps))].flatMap((step) => macroIn(step) ?? []),
+  )
+  if (changedMacros.values().some((name) => reach.mayBeUsed(name))) return 'unknown'
+  const isKept = ({ text }: Step) => !changedMacros.has(macroIn(text) ?? '')
+  const [old, present] = [oldSteps.filter(isKept), newSteps.filter(isKept)]
+  if (old.length !== present.length || old.some(({ text }, at) => text !== present[at]?.text)) return 'unknown'
+  if (old.some(({ number }, at) => number !== present[at]?.number) && reach.mayExpandLine(file)) return 'unknown'
+  return oldLines?.positions === newLines?.positions ? 'none' : 'positions'
+}
+
+/** All sections but those that the preprocessor has surely skipped, because it would have printed their code or a macro. */
+function liveSections(
+  file: OpenedFile,
+  source: SourceLines,
+  definitions: readonly PrintedMacro[],
+): ReadonlySet<number> {
+  const { lines, sections } = source
+  const printed = definitions.filter(({ inclusion }) => inclusion.file === file)
+  const areLinesRight = printed.every(({ line, name }) => macroIn(directiveIn(source, line) ?? '') === name)
+  const seen = new Set([...file.printed, ...printed.map(({ line }) => lines[line - 1]?.section)])
+  const defining = new Set(
+    lines.flatMap(({ code, continues, section }) => (!continues && DEFINE.test(code) ? section : [])),
+  )
+  const isSkipped = (at: number) =>
+    !seen.has(at) && (defining.has(at) || bracketsIn(sections[at]?.code ?? '').printsIfCompiled)
+  const live = [...sections.keys()].filter((at) => !isSkipped(at))
+  // The arguments of a macro are printed where its name is, or not at all.
+  const isBalanced = live.every((at) => bracketsIn(sections[at]?.code ?? '').isBalanced)
+  return new Set(areLinesRight && isBalanced ? live : sections.keys())
+}
+
+/** Compilers do not print the definitions of some reserved names. */
+const DEFINE = /^\s*#\s*define\s+[A-Za-z]/
+const MACRO = /^\s*#\s*(?:define|undef)[ \t]+([\w$]+)(?![\w$\\])/
+
+function macroIn(directive: string): string | undefined {
+  return MACRO.exec(directive)?.[1]
+}
+
+/** A directive or a line of code, as it is written and without its comments. */
+interface Step {
+  text: string
+  readonly number: number
+}
+
+/** What the preprocessor reads of a file: all conditions, and the lines of the live sections. */
+function stepsOf({ lines }: SourceLines, live: ReadonlySet<number>): readonly Step[] {
+  const steps: Step[] = []
+  let step: Step | undefined
+  for (const [number, { kind, text, code, section, continues }] of lines.entries()) {
+    const previous = lines[number - 1]
+    const both = `${code}\0${text}\0${kind}\n`
+    if (step !== undefined && (continues || previous?.text.endsWith('\\'))) step.text += both
+    else {
+      const isRead = section !== (previous?.section ?? 0) || (kind !== 'empty' && live.has(section))
+      step = isRead ? { text: both, number } : undefined
+      if (step !== undefined) steps.push(step)
+    }
+  }
+  return steps
+}
+
+function textsOf(steps: readonly Step[]): ReadonlySet<string> {
+  return new Set(steps.map(({ text }) => text))
+}
