@@ -4,6 +4,7 @@ import { getOrInsert } from '../../../base/collections/memoize.ts'
 import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { LookupThrottle } from '../../../execution/serving/lookup-throttle.ts'
 import { EarlierCompiles } from './earlier-compiles.ts'
+import { LikelyEffects } from './likely-effects.ts'
 import type { KeyedCompile } from './manifest.ts'
 
 /** What a run of the preprocessor has shown of a compile. */
@@ -41,6 +42,7 @@ export class SecondKeyAttempts {
   /** A guess and the build's own call share one run of the preprocessor. */
   readonly texts = lruCache<string, PreprocessedCompile>(TEXTS_MAX)
   readonly earlier = new EarlierCompiles()
+  readonly effects = new LikelyEffects()
   readonly #builds = lruCache<string, BuildAttempts>(BUILDS_MAX)
 
   constructor(cores: number) {

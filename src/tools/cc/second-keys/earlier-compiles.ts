@@ -1,4 +1,3 @@
-import type { TreeFile } from '../../../action/input-tree.ts'
 import { lruCache } from '../../../base/collections/lru-cache.ts'
 import type { Sha256Hex } from '../../../base/data/digest.ts'
 import type { ActionKey } from '../../../cache/digest.ts'
@@ -39,7 +38,6 @@ const VERSIONS_MAX = 4
 const [COMPILES_MAX_BYTES, COMPILE_BYTES, POINTER_BYTES] = [16 * 1024 * 1024, 4096, 8]
 /** The sources and headers of a medium-sized project. A larger one relies on the keys that idle cores derive. */
 const CONTENTS_MAX_BYTES = 16 * 1024 * 1024
-const CHANGES_MAX = 4096
 
 /** The latest compiles of each command, with the contents of their files. They are held in memory, and lost on restart. */
 export class EarlierCompiles {
@@ -47,7 +45,6 @@ export class EarlierCompiles {
     versions.reduce((sum, { description }) => sum + COMPILE_BYTES + POINTER_BYTES * description.tree.files.length, 0),
   )
   readonly #contents = lruCache<Sha256Hex, Uint8Array>(CONTENTS_MAX_BYTES, ({ length }) => length)
-  readonly #changesToCode = lruCache<string, true>(CHANGES_MAX)
 
   /** The same files. Whatever is read of the project's is kept, to be compared with its next version. */
   keeping({ files, contents }: Sources): Sources {
@@ -72,20 +69,6 @@ export class EarlierCompiles {
     return (this.#compiles.get(command) ?? []).map((stored) => this.#compared(stored, now))
   }
 
-  /** Notes that the preprocessor has shown a change to be in code that is compiled. Other sources then need not ask. */
-  noteChangeToCode({ id }: ChangedFile): void {
-    this.#changesToCode.set(id, true)
-  }
-
-  /** Whether code that is compiled has probably changed since an earlier compile. A wrong answer costs a hit or some time. */
-  hasOtherCode({ changes }: EarlierCompile, now: Sources): boolean {
-    return changes.some(({ index, id, before }) => {
-      if (index > 0) return this.#changesToCode.has(id)
-      const [old, present] = [before(), fileFacts(now, index)?.lines()]
-      return old !== undefined && present !== undefined && unconditionalCode(old) !== unconditionalCode(present)
-    })
-  }
-
   #compared(stored: StoredCompile, now: Sources): EarlierCompile {
     const { files } = stored.description.tree
     const hasSamePaths =
@@ -96,15 +79,11 @@ export class EarlierCompiles {
     }
     const sources = { files, contents }
     const indexes = hasSamePaths ? undefined : new Map(files.map(({ path }, at) => [path, at]))
-    const changes = now.files.flatMap(({ path, digest }: TreeFile, index) => {
+    const changes = now.files.flatMap(({ path, digest }, index) => {
       const at = indexes === undefined ? index : (indexes.get(path) ?? -1)
       const old = files[at]?.digest ?? digest
       return old === digest ? [] : { index, id: old + digest, before: () => fileFacts(sources, at)?.lines() }
     })
     return { ...stored, sources, changes, hasSamePaths }
   }
-}
-
-function unconditionalCode({ sections }: SourceLines): string {
-  return sections.flatMap(({ code, nesting }) => (nesting === 0 ? code : [])).join('')
 }

@@ -31,17 +31,19 @@ export class MacroReach {
 
   /** Whether any file may expand or test a macro of this name. */
   mayBeUsed(name: string): boolean {
-    return isReadByCompiler(name) || this.#mayReach([...this.#text.opened.values()], name)
+    const files = [...this.#text.opened.values()]
+    return isReadByCompiler(name) || this.#mayReach(name, (word) => mentions(files, word))
   }
 
-  mayExpandLine(file: OpenedFile): boolean {
-    return this.#mayReach([file], '__LINE__')
+  /** Whether these words may expand to the number of their line. */
+  mayExpandLine(words: ReadonlySet<string>): boolean {
+    return this.#mayReach('__LINE__', (word) => words.has(word))
   }
 
-  #mayReach(files: readonly OpenedFile[], wanted: string): boolean {
+  #mayReach(wanted: string, isWritten: (word: string) => boolean): boolean {
     const names = new Set([wanted])
     for (const name of names) {
-      if (mentions(files, name) || this.#mayBePasted(name)) return true
+      if (isWritten(name) || this.#mayBePasted(name)) return true
       for (const user of this.#users().get(name) ?? []) names.add(user)
     }
     return false

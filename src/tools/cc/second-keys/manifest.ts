@@ -137,16 +137,31 @@ function searchableName(path: string): string {
 
 /** Lines may move in the files that the object does not name. Without debug information, that is only as in `(lambda at a.h:3:1)`. */
 function hasSamePositions(compile: KeyedCompile, encoded: Uint8Array, object: () => Buffer): boolean {
-  const { positions = new Map<string, Sha256Hex>(), rules, invocation, description } = compile
+  const { positions = new Map<string, Sha256Hex>() } = compile
   const before = decodeRecords(encoded)
   const moved = [...positions].filter(([name, digest]) => before.get(idOf(name)) !== digest.slice(0, VALUE_DIGITS))
-  if (moved.length === 0) return true
-  const parts = partsOf(object())
+  return (
+    moved.length === 0 ||
+    !mayRecordLines(
+      compile,
+      moved.map(([name]) => name),
+      object(),
+    )
+  )
+}
+
+/** Whether an object may have line numbers of any of these files. */
+export function mayRecordLines(
+  { rules, invocation, description }: KeyedCompile,
+  paths: readonly string[],
+  object: Buffer,
+): boolean {
+  const parts = partsOf(object)
   // A prefix map may rename the file itself.
   const mappedNames = prefixMaps(invocation.options).flatMap(({ from }) =>
     from === description.root || from.endsWith('/') ? [] : baseName(from),
   )
-  return moved.every(([path]) => {
+  return !paths.every((path) => {
     const name = searchableName(path)
     const isRenamed = mappedNames.some((start) => name.startsWith(start))
     return (

@@ -1,17 +1,11 @@
 import type { TreeFile } from '../../../action/input-tree.ts'
 import { factsOf } from '../../../action/tree-files.ts'
-import type { ChangedFile, EarlierCompile } from './earlier-compiles.ts'
+import type { EarlierCompile } from './earlier-compiles.ts'
 import type { KeyRules } from './key-rules.ts'
 import { MacroReach } from './macro-reach.ts'
 import type { OpenedFile, PrintedMacro } from './read-text.ts'
-import { bracketsIn, compiledLines, directiveIn, type SourceLines } from './source-lines.ts'
+import { bracketsIn, compiledLines, directiveIn, type SourceLines, wordsIn } from './source-lines.ts'
 import type { TextDigest } from './text-digest.ts'
-
-/** How an earlier compile relates to the present one. */
-export type Comparison =
-  /** Its text would have had the same digest. `moved` are the files whose lines of code had other numbers. */
-  | { readonly kind: 'same'; readonly moved: readonly OpenedFile[] }
-  | { readonly kind: 'unproven'; readonly changesToCode: readonly ChangedFile[] }
 
 export interface ComparisonInit {
   /** Of the present compile. */
@@ -23,35 +17,23 @@ export interface ComparisonInit {
 /**
  * Makes a function that compares an earlier compile's files with the present ones, whose preprocessed text is known. If they
  * differ only in comments, blank lines, skipped branches and macros that nothing can expand or test, then the preprocessor
- * takes the same steps for both. So the earlier compile need not have been preprocessed.
+ * takes the same steps for both. The function then returns the files whose lines of code have moved, and otherwise undefined.
  */
-export function textComparer(init: ComparisonInit): (earlier: EarlierCompile) => Comparison {
+export function textComparer(init: ComparisonInit): (earlier: EarlierCompile) => readonly OpenedFile[] | undefined {
   const { text, files } = init
   const reach = new MacroReach(text)
   return ({ changes, hasSamePaths, sources }) => {
-    const changesToCode = changes.filter((change) => changesCode(change, text.opened.get(change.index)))
-    const unproven = { kind: 'unproven', changesToCode } as const
-    if (changesToCode.length > 0 || !hasSamePaths || !haveSameTwins(sources.files, files)) return unproven
+    if (!hasSamePaths) return undefined
     const moved: OpenedFile[] = []
     for (const { index, before } of changes) {
       const [file, opened] = [files[index], text.opened.get(index)]
       if (opened === undefined && file !== undefined && factsOf(file).isHeader) continue
       const difference = opened && differenceOf(init, reach, opened, before())
-      if (opened === undefined || difference === 'unknown') return unproven
+      if (opened === undefined || difference === 'unknown') return undefined
       if (difference === 'positions') moved.push(opened)
     }
-    return { kind: 'same', moved }
+    return haveSameTwins(sources.files, files) ? moved : undefined
   }
-}
-
-/** Whether a section from which the preprocessor has printed something had other code before. */
-function changesCode({ before }: ChangedFile, opened: OpenedFile | undefined): boolean {
-  const [now, old] = [opened?.source?.sections, opened?.source && before()?.sections]
-  if (opened === undefined || now === undefined || old === undefined) return false
-  const printed = [...opened.printed]
-  if (old.length === now.length) return printed.some((at) => old[at]?.code !== now[at]?.code)
-  const oldLines = new Set(old.flatMap(({ code }) => code.split('\n')))
-  return printed.some((at) => now[at]?.code.split('\n').some((line) => !oldLines.has(line)))
 }
 
 /** `#pragma once` takes files with equal contents and times for one. */
@@ -86,7 +68,8 @@ function differenceOf(
   const isKept = ({ text }: Step) => !changedMacros.has(macroIn(text) ?? '')
   const [old, present] = [oldSteps.filter(isKept), newSteps.filter(isKept)]
   if (old.length !== present.length || old.some(({ text }, at) => text !== present[at]?.text)) return 'unknown'
-  if (old.some(({ number }, at) => number !== present[at]?.number) && reach.mayExpandLine(file)) return 'unknown'
+  const firstMoved = old.findIndex(({ number }, at) => number !== present[at]?.number)
+  if (firstMoved !== -1 && reach.mayExpandLine(wordsFrom(present, firstMoved))) return 'unknown'
   return oldLines?.positions === newLines?.positions ? 'none' : 'positions'
 }
 
@@ -122,6 +105,10 @@ function macroIn(directive: string): string | undefined {
 /** A directive or a line of code, as it is written and without its comments. */
 interface Step {
   text: string
+  /** Only the latter. */
+  code: string
+  readonly isDirective: boolean
+  readonly section: number
   readonly number: number
 }
 
@@ -132,14 +119,32 @@ function stepsOf({ lines }: SourceLines, live: ReadonlySet<number>): readonly St
   for (const [number, { kind, text, code, section, continues }] of lines.entries()) {
     const previous = lines[number - 1]
     const both = `${code}\0${text}\0${kind}\n`
-    if (step !== undefined && (continues || previous?.text.endsWith('\\'))) step.text += both
-    else {
+    if (step !== undefined && (continues || previous?.text.endsWith('\\'))) {
+      step.text += both
+      step.code += `${code}\n`
+    } else {
       const isRead = section !== (previous?.section ?? 0) || (kind !== 'empty' && live.has(section))
-      step = isRead ? { text: both, number } : undefined
+      step = isRead ? { text: both, code: `${code}\n`, isDirective: kind === 'directive', section, number } : undefined
       if (step !== undefined) steps.push(step)
     }
   }
   return steps
+}
+
+/** The words that may be expanded in or after a step. A macro's name may precede it, if its arguments end there. */
+function wordsFrom(steps: readonly Step[], first: number): ReadonlySet<string> {
+  const earlier = steps.slice(0, first)
+  // Any section may have been skipped, so each has to close its own parentheses.
+  const sections = Map.groupBy(
+    earlier.filter(({ isDirective }) => !isDirective),
+    ({ section }) => section,
+  )
+  const isApart = sections.values().every((lines) => {
+    const code = lines.map(({ code }) => code).join('')
+    return bracketsIn(code).isBalanced && /[;{}]\s*$/.test(code)
+  })
+  const expanded = steps.slice(isApart ? first : 0).filter(({ code }) => macroIn(code) === undefined)
+  return new Set(wordsIn(expanded.map(({ code }) => code).join('')))
 }
 
 function textsOf(steps: readonly Step[]): ReadonlySet<string> {

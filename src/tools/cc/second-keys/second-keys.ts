@@ -2,6 +2,8 @@ import { encode } from 'cborg'
 import { Tree } from '../../../action/tree.ts'
 import { digestFiles } from '../../../action/tree-files.ts'
 import { lazy } from '../../../base/collections/memoize.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
+import { bytesOf } from '../../../base/data/content.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
 import { ifThere } from '../../../base/files/if-there.ts'
 import { absolutePath, isPrecompiledName } from '../../../base/paths/file-name.ts'
@@ -21,7 +23,7 @@ import { decodeAs } from '../../../protocols/cbor.ts'
 import { belowRoot } from '../../shared/path-map.ts'
 import type { CcComponents } from '../components.ts'
 import { type ActionDescription, actionKey, withoutRoot } from '../keys/action-key.ts'
-import { relocatedForm } from '../keys/project-location.ts'
+import { locationOf, relocatedForm } from '../keys/project-location.ts'
 import type { QueriedCompile } from '../plans/input-queries.ts'
 import type { ResultCheck } from '../plans/result-check.ts'
 import type { PackedTree } from '../plans/tree-packer.ts'
@@ -33,6 +35,7 @@ import {
   isSecondManifest,
   type KeyedCompile,
   manifestOf,
+  mayRecordLines,
   SECOND_MANIFEST_MAX_BYTES,
   type SecondManifest,
 } from './manifest.ts'
@@ -135,7 +138,7 @@ class CompileSecondKeys implements SecondKeys {
     let isMiss = false
     try {
       yield* this.#lookupsOf(this.#ofFiles(), manifests, hasPeers && keys.expectsMiss)
-      if (!this.isComplete) await this.#preprocessInTurn(() => !hasPeers || keys.asks())
+      if (!this.isComplete) yield* this.#preprocessIfPromising(() => !hasPeers || keys.asks())
       if (this.#ofEarlier !== undefined) yield this.#ofEarlier
       for (const candidate of this.#ofText ?? []) yield* this.#lookupsOf(candidate, manifests, false)
       isMiss = true
@@ -176,22 +179,46 @@ class CompileSecondKeys implements SecondKeys {
     return { places: placesOf(this.#keyOf('files', { args, tree: this.#tree() }, digest)), compile: this.#compile }
   }
 
-  async #preprocessInTurn(isWorthIt: () => boolean): Promise<void> {
+  async *#preprocessIfPromising(isWorthIt: () => boolean): AsyncIterable<Lookup> {
     const { launcher, guess } = this.#init.call
     const closed = launcher?.closed ?? guess?.cancelled
+    if (closed === undefined) return
     const { key, sources } = this.#compile
-    const { earlier: compiles } = this.#attempts
     // A file whose comments may be read is not only source text.
-    const known = this.#withoutComments() === undefined ? [] : compiles.of(this.#command(), sources)
+    const known = this.#withoutComments() === undefined ? [] : this.#attempts.earlier.of(this.#command(), sources)
     const earlier = known.filter((each) => each.key !== key)
-    const mustMiss = () => earlier.length > 0 && earlier.every((each) => compiles.hasOtherCode(each, sources))
-    if (closed === undefined || mustMiss()) return
+    if (yield* this.#differsFromAll(earlier)) return
     const turn = await slotFor(launcher ?? { closed }, this.#attempts.turns)
     try {
-      if (!mustMiss() && isWorthIt()) await this.#preprocess(earlier)
+      // The calls before it may have shown more.
+      if (!(yield* this.#differsFromAll(earlier)) && isWorthIt()) await this.#preprocess(earlier)
     } finally {
       turn.release()
     }
+  }
+
+  /** Whether there are earlier compiles, and each most likely had another result. The lookups only read their objects. */
+  async *#differsFromAll(earlier: readonly EarlierCompile[]): AsyncGenerator<Lookup, boolean> {
+    const { sources, rules } = this.#compile
+    for (const { key, description, changes } of earlier) {
+      const { code, lines = [] } = Object.groupBy(
+        changes,
+        (change) => this.#attempts.effects.of(change, sources) ?? 'none',
+      )
+      if (code !== undefined) continue
+      if (!rules.hasDebugInfo || lines.length === 0) return false
+      const moved = lines.flatMap(({ index }) => sources.files[index]?.path ?? [])
+      const form = relocatedForm(locationOf(description), description.outputs ?? [])
+      let differs = false
+      const inspect = (stored: CompileResult) => {
+        const object = ifThere(() => bytesOf(form.fromStored(stored)?.outputs.get(description.outputs?.[0] ?? '')))
+        differs = object !== undefined && mayRecordLines(this.#compile, moved, asBuffer(object))
+        return undefined
+      }
+      yield { ...form, key, isLocal: true, fromStored: inspect }
+      if (!differs) return false
+    }
+    return earlier.length > 0
   }
 
   async #preprocess(earlier: readonly EarlierCompile[]): Promise<void> {

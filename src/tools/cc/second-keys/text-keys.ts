@@ -52,6 +52,7 @@ export async function preprocessForKeys(
   // While a guess is preprocessed, other recipes may create a header and remove it again.
   const isDoubtful = read?.testsForHeaders && call.guess?.asked !== undefined
   if (read === undefined || isDoubtful || !(await check.areInputsUnchanged())) return undefined
+  for (const { changes } of earlier) components.secondKeyAttempts?.effects.learn(changes, read.opened)
   const { positions, macros } = read
   const movable = sha256(`${read.digest} ${sha256(child.stderr)}`)
   const isBound = child.stderr.length > 0 || rules.computesPositions || usesPositions(text, invocation)
@@ -61,13 +62,12 @@ export async function preprocessForKeys(
     positions,
     macros,
     dependencies,
-    earlier: child.stderr.length > 0 ? undefined : sameEarlier(components, compile, read, { earlier, isBound }),
+    earlier: child.stderr.length > 0 ? undefined : sameEarlier(compile, read, { earlier, isBound }),
   }
 }
 
 /** Prefers a compile whose lines have not moved, because the object may record them. */
 function sameEarlier(
-  { secondKeyAttempts }: CcComponents,
   { sources, rules }: KeyedCompile,
   text: TextDigest,
   { earlier, isBound }: { readonly earlier: readonly EarlierCompile[]; readonly isBound: boolean },
@@ -75,14 +75,11 @@ function sameEarlier(
   const compare = textComparer({ text, files: sources.files, rules })
   let found: PreprocessedCompile['earlier']
   for (const compile of earlier) {
-    const comparison = compare(compile)
-    if (comparison.kind === 'unproven') {
-      for (const change of comparison.changesToCode) secondKeyAttempts?.earlier.noteChangeToCode(change)
-      continue
-    }
+    const moved = compare(compile)
+    if (moved === undefined) continue
     const { key, description, sources } = compile
-    if (comparison.moved.length === 0) return { key, description, sources }
-    const hasMoved = (name: string) => comparison.moved.some((file) => file === text.named.get(name))
+    if (moved.length === 0) return { key, description, sources }
+    const hasMoved = (name: string) => moved.some((file) => file === text.named.get(name))
     const positions = new Map([...text.positions].filter(([name]) => !hasMoved(name)))
     if (!isBound) found ??= { key, description, sources, positions }
   }
