@@ -120,8 +120,13 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const tools = createClients(client)
   const planning = { ...client, toolFor: tools.toolFor, treeRefused: tools.treeRefused }
   const verification = startVerification(basics, parts, planning)
-  const { runInBackground } = parts
-  const idleKeys = basics.settings.idlePreprocessing ? new IdleKeys({ ...planning, runInBackground }) : undefined
+  const { runInBackground, loadInterest, freeCores } = parts
+  // In a build with peers, the node's main thread has no time to spare.
+  const hasSpareCore = () =>
+    parts.elsewhere.alive().length === 0 && freeCores() > 0 && parts.shared.quiet.calls < parts.cores
+  const idleKeys = basics.settings.idlePreprocessing
+    ? new IdleKeys({ ...planning, runInBackground, hasSpareCore })
+    : undefined
   stops.add(() => idleKeys?.stop())
   const components = { ...planning, checks: verification, idleKeys }
   const ahead = startAhead(basics, {
@@ -131,7 +136,6 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     own: parts.own,
     counted: parts.countedAhead,
   })
-  const { loadInterest, freeCores } = parts
   const sources = startSourceRecords(basics, parts.jobs)
   const speculator = startSpeculator(basics, { ...components, sources, loadInterest, freeCores }, ahead)
   const served = {

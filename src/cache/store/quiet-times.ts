@@ -56,6 +56,11 @@ export class QuietTimes {
     }
   }
 
+  /** How many calls are being served. */
+  get calls(): number {
+    return this.#calls
+  }
+
   get isQuiet(): boolean {
     return this.#calls === 0 && this.#clock.now() - this.#lastAt >= QUIET_MS
   }

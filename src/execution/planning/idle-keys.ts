@@ -11,6 +11,8 @@ import { jobOf } from './job.ts'
 
 export interface IdleKeysComponents extends Omit<PlanningComponents, keyof SecondKeyComponents>, SecondKeyComponents {
   readonly quiet: Pick<QuietTimes, 'wait'>
+  /** Whether a build leaves a core idle that this work may take. */
+  readonly hasSpareCore: () => boolean
   /** Runs a program at the lowest priority. */
   readonly runInBackground: RunForGuess
 }
@@ -18,7 +20,7 @@ export interface IdleKeysComponents extends Omit<PlanningComponents, keyof Secon
 /** More compiles than most builds have. Beyond it, the oldest get their keys in their next miss. */
 const WAITING_MAX = 5_000
 
-/** Derives the second keys that take a run of the preprocessor, one at a time and while no build runs. */
+/** Derives the second keys that take a run of the preprocessor, one at a time and on an idle core. */
 export class IdleKeys {
   readonly #components: IdleKeysComponents
   /** By command line, the oldest first. */
@@ -46,11 +48,11 @@ export class IdleKeys {
   }
 
   async #drain(): Promise<void> {
-    const { quiet, log } = this.#components
+    const { quiet, hasSpareCore, log } = this.#components
     const { signal } = this.#stopping
     while (this.#waiting.size > 0 && !signal.aborted) {
       try {
-        await quiet.wait(signal)
+        await quiet.wait(signal, hasSpareCore)
         const [[name, stored] = ['']] = this.#waiting
         this.#waiting.delete(name)
         if (stored !== undefined) await this.#derive(stored, signal)

@@ -2,7 +2,7 @@ import { lazy } from '../../../base/collections/memoize.ts'
 import type { OpenedFile } from './read-text.ts'
 import { wordsIn } from './source-lines.ts'
 import type { TextDigest } from './text-digest.ts'
-import { isMadeOf, isReadByCompiler, pastesTokens } from './used-macros.ts'
+import { isMadeOf, isReadByCompiler, pastesTokens, usedMacros } from './used-macros.ts'
 
 /** Tells which names the preprocessor may have looked up in one compile, which its output does not show. */
 export class MacroReach {
@@ -20,8 +20,8 @@ export class MacroReach {
   })
   /** The files whose words `##` may have joined. Those of system headers always count. */
   readonly #pastingFiles = lazy(() => {
-    const { definitions, opened, used } = this.#text
-    const pastes = definitions.some(({ name, text }) => used.has(name) && pastesTokens(text))
+    const { opened, used } = this.#text
+    const pastes = this.#pastes(used)
     return [...opened.values()].filter(({ isSystem }) => pastes || isSystem)
   })
 
@@ -32,21 +32,26 @@ export class MacroReach {
   /** Whether any file may expand or test a macro of this name. */
   mayBeUsed(name: string): boolean {
     const files = [...this.#text.opened.values()]
-    return isReadByCompiler(name) || this.#mayReach(name, (word) => mentions(files, word))
+    return isReadByCompiler(name) || this.#mayReach(name, (word) => mentions(files, word) || this.#mayBePasted(word))
   }
 
   /** Whether these words may expand to the number of their line. */
   mayExpandLine(words: ReadonlySet<string>): boolean {
-    return this.#mayReach('__LINE__', (word) => words.has(word))
+    const pastes = this.#pastes(usedMacros(this.#text.definitions, new Set(words), () => false))
+    return this.#mayReach('__LINE__', (word) => words.has(word) || (pastes && this.#mayBePasted(word)))
   }
 
-  #mayReach(wanted: string, isWritten: (word: string) => boolean): boolean {
+  #mayReach(wanted: string, occurs: (word: string) => boolean): boolean {
     const names = new Set([wanted])
     for (const name of names) {
-      if (isWritten(name) || this.#mayBePasted(name)) return true
+      if (occurs(name)) return true
       for (const user of this.#users().get(name) ?? []) names.add(user)
     }
     return false
+  }
+
+  #pastes(macros: ReadonlySet<string>): boolean {
+    return this.#text.definitions.some(({ name, text }) => macros.has(name) && pastesTokens(text))
   }
 
   #mayBePasted(name: string): boolean {
