@@ -5,7 +5,8 @@ import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { programsMissing } from '../../lab/support.ts'
 import { type LoopbackNode, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
-import { type Change, WITH_EFFECT, WITHOUT_EFFECT } from './changes.ts'
+import { type Change, WITHOUT_EFFECT } from './changes.ts'
+import { WITH_EFFECT } from './changes-with-effect.ts'
 import { coldBuild, EditedProject } from './edited-compile.ts'
 
 const skip = programsMissing('gcc', 'g++', 'clang', 'clang++')
@@ -39,7 +40,7 @@ function sidesOf(project: EditedProject, compiler: string, route: Route, change:
     project.build = route === 'files' ? cold : undefined
     const other = route === 'text' && side === 1 ? ['-DOTHER_COMMAND'] : []
     const driver = source === 'a.c' ? compiler : { gcc: 'g++', clang: 'clang++' }[compiler]
-    return [`${driver}`, '-c', ...(chosen(options).match(/\S+/g) ?? []), ...other, source]
+    return [`${change.driver ?? driver}`, '-c', ...(chosen(options).match(/\S+/g) ?? []), ...other, source]
   }
 }
 
@@ -62,7 +63,7 @@ for (const compiler of ['gcc', 'clang'] as const) {
 
     suite(`with ${compiler}, no result is found ${ROUTES[route]} after a change of`, { skip }, () => {
       for (const change of WITH_EFFECT.filter(applies)) {
-        test(change.name, async () => {
+        test(change.name, { skip: programsMissing(change.driver ?? compiler) }, async () => {
           const project = new EditedProject(folder, node)
           const side = sidesOf(project, compiler, route, change)
           const first = await project.compile(side(0))

@@ -46,7 +46,7 @@ export class EditedProject {
   }
 
   /** Compiles, and asserts that a result from the cache is the plain compiler's. */
-  async compare(argv: readonly string[], message?: string): Promise<JobStatus> {
+  async compare(argv: readonly string[], message = argv.join(' ')): Promise<JobStatus> {
     const { ended, job } = await this.compile(argv)
     if (job.cache !== null) assert.deepEqual(ended, await this.#run(argv, machineEnvironment()), message)
     return job

@@ -63,6 +63,7 @@ export const CLANG: Family = {
     recordsOptionsInDebugInfo: false,
     recordsChecksums: true,
     namesTypesByPosition: true,
+    renamesFiles: true,
     mayRecordTerminal: true,
     honoursEpochSince: undefined,
     mapsAllFileNames: false,

@@ -138,6 +138,8 @@ interface OutputTraits {
   readonly recordsChecksums: boolean
   /** Whether `__PRETTY_FUNCTION__` names lambdas and unnamed types by their lines and columns. */
   readonly namesTypesByPosition: boolean
+  /** Whether old versions call a file by the name of its latest lookup. */
+  readonly renamesFiles: boolean
   /** Whether the driver turns a terminal's colours and width into options of the front end, which some outputs record. */
   readonly mayRecordTerminal: boolean
   /** The first major version that is known to take `__DATE__` and `__TIME__` from SOURCE_DATE_EPOCH. */

@@ -64,6 +64,7 @@ export const GCC: Family = {
     recordsOptionsInDebugInfo: true,
     recordsChecksums: false,
     namesTypesByPosition: false,
+    renamesFiles: false,
     mayRecordTerminal: false,
     honoursEpochSince: 7,
     mapsAllFileNames: true,

@@ -5,7 +5,7 @@ import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { LookupThrottle } from '../../../execution/serving/lookup-throttle.ts'
 import { EarlierCompiles } from './earlier-compiles.ts'
 import { LikelyEffects } from './likely-effects.ts'
-import type { KeyedCompile } from './manifest.ts'
+import type { SecondManifest } from './manifest.ts'
 
 /** What a run of the preprocessor has shown of a compile. */
 export interface PreprocessedCompile {
@@ -16,8 +16,8 @@ export interface PreprocessedCompile {
   readonly positions: ReadonlyMap<string, Sha256Hex>
   readonly macros: Sha256Hex
   readonly dependencies: Uint8Array | undefined
-  /** An earlier compile that would have had the same text, with the positions of its lines. */
-  readonly earlier: Pick<KeyedCompile, 'key' | 'description' | 'sources' | 'positions'> | undefined
+  /** Leads to an earlier compile that would have had the same text. */
+  readonly earlier: SecondManifest | undefined
 }
 
 /** Whether second keys have been worth their cost in one build. */

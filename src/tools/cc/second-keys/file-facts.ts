@@ -22,7 +22,7 @@ export interface FileFacts {
   readonly dependsOnDeclarations: () => boolean
 }
 
-const ASKS_FOR_DECLARATION =
+export const ASKS_FOR_DECLARATION =
   /__is_identifier|__has_(?:constexpr_)?builtin\b(?<!(?:define|ifn?def|defined)[ \t(]{1,9}\w{13,23})(?![ \t]*\([ \t]*__builtin_)/
 
 /** A comment or a raw string may end in a line that only looks like a definition. */

@@ -7,6 +7,7 @@ import { FAMILIES } from '../families/families.ts'
 import { isLinkerOption, prefixMap } from '../keys/movable.ts'
 import { matchOption, type OptionMatch } from '../option-allowlist/option.ts'
 import { mayBeRedirected } from '../plans/comparison.ts'
+import { QUIET_WHEN_PREPROCESSING } from './source-lines.ts'
 
 /** What a compile's options let a second key leave out. */
 export interface KeyRules {
@@ -39,10 +40,18 @@ const rulesOf = oncePerObject((options: readonly ClassifiedOption[]): KeyRules =
   const has = (option: RegExp) => argsOf(options).some((arg) => option.test(arg))
   const lacksLineComments = has(/^-ansi$|^--?std=(?:c89|c90|iso9899:199[04]\d*)$/)
   const readsOnlyCode = options.every(isUnderstood) && !has(READS_COMMENTS)
+  const definitions = options.flatMap(({ args }) => (/^-[DU]/.test(args[0] ?? '') ? args : []))
+  const hasOddDefinition = definitions.some(
+    (arg) => QUIET_WHEN_PREPROCESSING.test(arg) || (lacksLineComments && arg.includes('//')),
+  )
   const hasDebugInfo = has(/^-g(?!0$)/)
   return {
     ignoresComments: readsOnlyCode && !lacksLineComments,
-    mayUseText: readsOnlyCode && !has(READS_MORE_THAN_TEXT) && options.every(({ trait }) => trait !== 'macro-debug'),
+    mayUseText:
+      readsOnlyCode &&
+      !hasOddDefinition &&
+      !has(READS_MORE_THAN_TEXT) &&
+      options.every(({ trait }) => trait !== 'macro-debug'),
     hasDebugInfo,
     computesPositions: has(/^-fsanitize|^--?std=\w+\+\+(?!98|0[3x]|1\w|2[0-3ab])/), // C++26 has contracts and reflection.
     countsGaps: has(/^-W(?:error=)?(?:all|extra|most|misleading-indentation|implicit-fallthrough.*)?$/),

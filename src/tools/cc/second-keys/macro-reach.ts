@@ -20,9 +20,10 @@ export class MacroReach {
   })
   /** The files whose words `##` may have joined. Those of system headers always count. */
   readonly #pastingFiles = lazy(() => {
-    const { opened, used } = this.#text
-    const pastes = this.#pastes(used)
-    return [...opened.values()].filter(({ isSystem }) => pastes || isSystem)
+    const files = [...this.#text.opened.values()]
+    const ofProject = files.flatMap(({ isSystem, facts }) => (isSystem ? [] : [...facts.wordsOutsideMacros()]))
+    const pastes = this.#mayPaste(ofProject)
+    return files.filter(({ isSystem }) => pastes || isSystem)
   })
 
   constructor(text: TextDigest) {
@@ -37,7 +38,7 @@ export class MacroReach {
 
   /** Whether these words may expand to the number of their line. */
   mayExpandLine(words: ReadonlySet<string>): boolean {
-    const pastes = this.#pastes(usedMacros(this.#text.definitions, new Set(words), () => false))
+    const pastes = this.#mayPaste(words)
     return this.#mayReach('__LINE__', (word) => words.has(word) || (pastes && this.#mayBePasted(word)))
   }
 
@@ -50,8 +51,10 @@ export class MacroReach {
     return false
   }
 
-  #pastes(macros: ReadonlySet<string>): boolean {
-    return this.#text.definitions.some(({ name, text }) => macros.has(name) && pastesTokens(text))
+  #mayPaste(words: Iterable<string>): boolean {
+    const { definitions } = this.#text
+    const used = usedMacros(definitions, new Set(words), () => false)
+    return definitions.some(({ name, text }) => used.has(name) && pastesTokens(text))
   }
 
   #mayBePasted(name: string): boolean {

@@ -48,6 +48,8 @@ export interface KeyedCompile {
   readonly rules: KeyRules
   readonly sources: Sources
   readonly rename: (path: string) => string
+  /** Whether the compiler calls a file by the name of its latest lookup. */
+  readonly renamesFiles: boolean
   /** The rest is set for a key from preprocessed text. */
   readonly positions?: ReadonlyMap<string, Sha256Hex> | undefined
   readonly macros?: Sha256Hex

@@ -39,16 +39,30 @@ export interface PrintedMacro extends MacroLine {
   readonly flags: string
 }
 
+/** An `#include` that the preprocessor has followed or skipped, as clang prints it with `-dI`. */
+export interface PrintedLookup {
+  readonly inclusion: Inclusion
+  /** With its quotes or angle brackets. */
+  readonly operand: string
+}
+
+export interface PrintedText {
+  readonly pieces: readonly (PrintedCode | PrintedMacro)[]
+  readonly lookups: readonly PrintedLookup[]
+}
+
 /** Finds a file by the name in a line marker. Undefined if it is not in the input tree. */
 export type OpenFile = (name: string, isSystem: boolean) => OpenedFile | undefined
 
 const MARKER = /^# (\d+) "((?:[^"\\]|\\.)*)"((?: \d)*)\r?$/
 const MACRO = /^#(?:define|undef) ([^\s(]+)/
+const LOOKUP = /^#\w+ (.*) \/\* clang -E -dI \*\/\r?$/
 const PREDEFINED = /^<(?:built-in|command[ -]line)>$/
 
 /** Splits the output of `-E -dD` into code and macros, each with its origin. Undefined if that does not fit the files. */
-export function readText(text: string, open: OpenFile): readonly (PrintedCode | PrintedMacro)[] | undefined {
+export function readText(text: string, open: OpenFile): PrintedText | undefined {
   const pieces: (PrintedCode | PrintedMacro)[] = []
+  const lookups: PrintedLookup[] = []
   let inclusion: Inclusion | undefined
   let [line, flags] = [0, '']
   for (let at = 0; at < text.length; line += 1) {
@@ -75,7 +89,9 @@ export function readText(text: string, open: OpenFile): readonly (PrintedCode | 
     if (inclusion === undefined) return undefined
     const name = piece.startsWith('#') ? MACRO.exec(piece)?.[1] : undefined
     const origin = source?.lines[line - 1]
-    if (name !== undefined)
+    const operand = name === undefined && piece.startsWith('#') ? LOOKUP.exec(piece)?.[1] : undefined
+    if (operand !== undefined) lookups.push({ inclusion, operand })
+    else if (name !== undefined)
       pieces.push({
         inclusion,
         name,
@@ -92,7 +108,7 @@ export function readText(text: string, open: OpenFile): readonly (PrintedCode | 
       pieces.push({ inclusion, text: piece, section: origin.section, flags })
     }
   }
-  return inclusion?.parent === undefined ? pieces : undefined
+  return inclusion?.parent === undefined ? { pieces, lookups } : undefined
 }
 
 function afterMarker(

@@ -30,7 +30,9 @@ export function textComparer(init: ComparisonInit): (earlier: EarlierCompile) =>
       if (opened === undefined && file !== undefined && factsOf(file).isHeader) continue
       const difference = opened && differenceOf(init, reach, opened, before())
       if (opened === undefined || difference === 'unknown') return undefined
-      if (difference === 'positions') moved.push(opened)
+      if (difference === 'none') continue
+      if (text.anchored.has(opened)) return undefined
+      moved.push(opened)
     }
     return haveSameTwins(sources.files, files) ? moved : undefined
   }
@@ -46,6 +48,9 @@ function haveSameTwins(before: readonly TreeFile[], now: readonly TreeFile[]): b
     )
   })
 }
+
+/** Each takes a search through all macros. */
+const CHANGED_MACROS_MAX = 64
 
 function differenceOf(
   { text, rules }: ComparisonInit,
@@ -64,7 +69,8 @@ function differenceOf(
   const changedMacros = new Set(
     [...textsOf(oldSteps).symmetricDifference(textsOf(newSteps))].flatMap((step) => macroIn(step) ?? []),
   )
-  if (changedMacros.values().some((name) => reach.mayBeUsed(name))) return 'unknown'
+  if (changedMacros.size > CHANGED_MACROS_MAX || changedMacros.values().some((name) => reach.mayBeUsed(name)))
+    return 'unknown'
   const isKept = ({ text }: Step) => !changedMacros.has(macroIn(text) ?? '')
   const [old, present] = [oldSteps.filter(isKept), newSteps.filter(isKept)]
   if (old.length !== present.length || old.some(({ text }, at) => text !== present[at]?.text)) return 'unknown'
@@ -119,7 +125,7 @@ function stepsOf({ lines }: SourceLines, live: ReadonlySet<number>): readonly St
   for (const [number, { kind, text, code, section, continues }] of lines.entries()) {
     const previous = lines[number - 1]
     const both = `${code}\0${text}\0${kind}\n`
-    if (step !== undefined && (continues || previous?.text.endsWith('\\'))) {
+    if (step !== undefined && (continues || previous?.isSpliced)) {
       step.text += both
       step.code += `${code}\n`
     } else {

@@ -22,11 +22,14 @@ import { slotFor } from '../../../execution/calls/suspension.ts'
 import { decodeAs } from '../../../protocols/cbor.ts'
 import { belowRoot } from '../../shared/path-map.ts'
 import type { CcComponents } from '../components.ts'
+import { FAMILIES } from '../families/families.ts'
 import { type ActionDescription, actionKey, withoutRoot } from '../keys/action-key.ts'
 import { locationOf, relocatedForm } from '../keys/project-location.ts'
 import type { QueriedCompile } from '../plans/input-queries.ts'
 import type { ResultCheck } from '../plans/result-check.ts'
 import type { PackedTree } from '../plans/tree-packer.ts'
+import { LLVM_KEEPS_FIRST_NAMES } from '../preprocessed/renamed-headers.ts'
+import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { PreprocessedCompile, SecondKeyAttempts } from './attempts.ts'
 import type { EarlierCompile } from './earlier-compiles.ts'
 import { dependencyArguments, keyArguments, keyRules } from './key-rules.ts'
@@ -61,7 +64,9 @@ export function secondKeysOf(components: CcComponents, init: SecondKeysInit): Se
   if (nonHeaders.some(({ path }) => isPrecompiledName(path))) return undefined
   const sources = secondKeyAttempts.earlier.keeping({ files, contents: tree.shipment.contents })
   const rename = description.root === undefined ? asItIs : withoutRoot(description.root)
-  const compile = { key, description, invocation, rules, sources, rename }
+  const renamesFiles =
+    FAMILIES[toolchain.family].outputs.renamesFiles && (llvmMajorOf(toolchain) ?? 0) < LLVM_KEEPS_FIRST_NAMES
+  const compile = { key, description, invocation, rules, sources, rename, renamesFiles }
   return new CompileSecondKeys(components, secondKeyAttempts, init, compile)
 }
 
@@ -126,6 +131,11 @@ class CompileSecondKeys implements SecondKeys {
     return this.#ofText !== undefined || !this.#compile.rules.mayUseText || hasOtherView(this.#components, call)
   }
 
+  /** A file whose comments may be read is more than source text. */
+  get #isComparable(): boolean {
+    return this.#compile.rules.mayUseText && this.#withoutComments() !== undefined
+  }
+
   async *lookups(manifests: Manifests, hasPeers: boolean): AsyncIterable<Lookup> {
     const { call } = this.#init
     const attempts = this.#attempts.of(call.options.build)
@@ -161,7 +171,7 @@ class CompileSecondKeys implements SecondKeys {
   }
 
   manifests(result: CompileResult): readonly SecondKeyManifest[] {
-    if (this.#compile.rules.mayUseText) this.#attempts.earlier.remember(this.#command(), this.#compile)
+    if (this.#isComparable) this.#attempts.earlier.remember(this.#command(), this.#compile)
     const candidates = [this.#ofFiles(), ...(this.#ofText ?? [])]
     const manifests = candidates.flatMap(({ places, compile }) => {
       const manifest = manifestOf(compile, result)
@@ -184,8 +194,7 @@ class CompileSecondKeys implements SecondKeys {
     const closed = launcher?.closed ?? guess?.cancelled
     if (closed === undefined) return
     const { key, sources } = this.#compile
-    // A file whose comments may be read is not only source text.
-    const known = this.#withoutComments() === undefined ? [] : this.#attempts.earlier.of(this.#command(), sources)
+    const known = this.#isComparable ? this.#attempts.earlier.of(this.#command(), sources) : []
     const earlier = known.filter((each) => each.key !== key)
     if (yield* this.#differsFromAll(earlier)) return
     const turn = await slotFor(launcher ?? { closed }, this.#attempts.turns)
@@ -229,13 +238,8 @@ class CompileSecondKeys implements SecondKeys {
     if (text !== undefined) texts.set(name, text)
     this.#ofText = text === undefined ? [] : this.#candidatesOf(text)
     if (text?.earlier === undefined) return
-    // A result with messages does not fit this manifest, because they may depend on any macro.
-    const manifest = manifestOf({ ...this.#compile, ...text.earlier }, NO_MESSAGES)
-    const { macros, dependencies, positions } = text
-    this.#ofEarlier = manifest && {
-      ...lookupOf({ ...this.#compile, macros, dependencies, positions }, manifest),
-      isLocal: true,
-    }
+    const { macros, dependencies, positions, earlier: manifest } = text
+    this.#ofEarlier = { ...lookupOf({ ...this.#compile, macros, dependencies, positions }, manifest), isLocal: true }
   }
 
   #candidatesOf({ exact, movable, positions, macros, dependencies }: PreprocessedCompile): readonly Candidate[] {
@@ -256,8 +260,6 @@ class CompileSecondKeys implements SecondKeys {
   }
 }
 
-const NO_MESSAGES = { outputs: new Map(), stdout: new Uint8Array(), stderr: new Uint8Array() }
-
 function lookupOf(compile: KeyedCompile, earlier: SecondManifest): Lookup {
   return {
     ...relocatedForm(earlier.site, earlier.outputs),
@@ -268,7 +270,7 @@ function lookupOf(compile: KeyedCompile, earlier: SecondManifest): Lookup {
 }
 
 /** Change this whenever a second key covers something else. */
-const ENCODING = 'second key 1'
+const ENCODING = 'second key 2'
 
 function placesOf(key: ActionKey, shared = SHARED_MANIFESTS_MAX): ManifestPlaces {
   const at = (place: string | number) => sha256(`${key} ${place}`) as ActionKey

@@ -5,6 +5,7 @@ import { asBuffer } from '../../../base/data/bytes.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
 import { readingsOf } from '../includes/source-text.ts'
 import { findComments, isPlainComment, LEXED_MAX_BYTES, lineEnd } from './comments.ts'
+import { BOM } from './source-lines.ts'
 
 /** The files of a compile. `contents` has those that still match their digests. */
 export interface Sources {
@@ -18,38 +19,56 @@ export interface Sources {
  */
 export function digestWithoutComments(sources: Sources, rename?: Rename): Sha256Hex | undefined {
   const { files } = sources
+  const all: BlankedFile[] = []
+  for (const [index, file] of files.entries()) {
+    const known = BLANKED.get(file) ?? blankedFile(sources, file, index)
+    if (known === undefined || known.readsComments) return undefined
+    all.push(known)
+  }
   // `#pragma once` takes files with equal contents for one, so these count as they are.
   const [seen, twins] = [new Set<string>(), new Set<string>()]
   for (const { digest } of files) (seen.has(digest) ? twins : seen).add(digest)
-  const blanked: TreeFile[] = []
-  for (const [index, file] of files.entries()) {
-    const known = BLANKED.get(file) ?? blankedFile(sources, file, index)
-    if (known === undefined || known === 'reads-comments') return undefined
-    blanked.push(twins.has(file.digest) || (index > 0 && !factsOf(file).isHeader) ? file : known)
-  }
+  if (all.some(({ withoutBom }) => withoutBom !== undefined && seen.has(withoutBom))) return undefined
+  const blanked = files.map((file, index) =>
+    twins.has(file.digest) || (index > 0 && !factsOf(file).isHeader) ? file : (all[index]?.file ?? file),
+  )
   return digestFiles(blanked, false, rename)
 }
 
-const BLANKED = new WeakMap<TreeFile, TreeFile | 'reads-comments'>()
-/** The sources and headers of a few large projects. A file's object is replaced whenever it is touched. */
-const BY_DIGEST = lruCache<Sha256Hex, Sha256Hex | 'reads-comments'>(20_000)
+interface BlankedContents {
+  readonly digest: Sha256Hex
+  readonly readsComments: boolean
+  /** For a file with a byte order mark, the digest of the rest. gcc takes a file with these contents for its twin. */
+  readonly withoutBom: Sha256Hex | undefined
+}
 
-function blankedFile({ contents }: Sources, file: TreeFile, index: number): TreeFile | 'reads-comments' | undefined {
-  let digest = BY_DIGEST.get(file.digest)
-  if (digest === undefined) {
+type BlankedFile = BlankedContents & { readonly file: TreeFile }
+
+const BLANKED = new WeakMap<TreeFile, BlankedFile>()
+/** The sources and headers of a few large projects. A file's object is replaced whenever it is touched. */
+const BY_DIGEST = lruCache<Sha256Hex, BlankedContents>(20_000)
+
+function blankedFile({ contents }: Sources, file: TreeFile, index: number): BlankedFile | undefined {
+  let known = BY_DIGEST.get(file.digest)
+  if (known === undefined) {
     const bytes = contents(index)
     if (bytes === undefined) return undefined
-    digest = readingsOf(bytes).some(readsComments) ? 'reads-comments' : (blankedDigest(bytes) ?? file.digest)
-    BY_DIGEST.set(file.digest, digest)
+    const hasBom = asBuffer(bytes).toString('latin1', 0, BOM.length) === BOM
+    known = {
+      digest: blankedDigest(bytes) ?? file.digest,
+      readsComments: readingsOf(bytes).some(readsComments),
+      withoutBom: hasBom ? sha256(bytes.subarray(BOM.length)) : undefined,
+    }
+    BY_DIGEST.set(file.digest, known)
   }
-  const blanked = digest === 'reads-comments' ? 'reads-comments' : { ...file, digest }
+  const blanked = { ...known, file: { ...file, digest: known.digest } }
   BLANKED.set(file, blanked)
   return blanked
 }
 
 /** `#embed` may take a header for data, and a pragma may make clang check documentation comments. */
 function readsComments(text: string): boolean {
-  if (text.includes('embed') && /(?:#|%:|\*\/)[ \t]*embed\b/.test(text)) return true
+  if (text.includes('embed') && /(?:(?:#|%:|\*\/)[ \t]*|__has_)embed\b/.test(text)) return true
   return (text.includes('documentation') || text.includes('everything')) && ENABLES_DOCUMENTATION.test(text)
 }
 

@@ -19,6 +19,8 @@ interface Line {
   readonly section: number
   /** Whether it continues the directive of the line before. */
   readonly continues: boolean
+  /** Whether it ends with a backslash. */
+  readonly isSpliced: boolean
 }
 
 interface Section {
@@ -31,8 +33,8 @@ interface Section {
 const CONDITIONAL = /^\s*#\s*(if|el|endif)/
 const NESTING: Readonly<Record<string, number>> = { if: 1, el: 0, endif: -1 }
 /** clang complains of Unicode spaces and of an editor's placeholders only when it compiles. */
-const QUIET_WHEN_PREPROCESSING = /[\x80-\xff]|\\[uUN]|<#/
-const BOM = '\xef\xbb\xbf'
+export const QUIET_WHEN_PREPROCESSING = /[\x80-\uffff]|\\[uUN]|<#/
+export const BOM = '\xef\xbb\xbf'
 
 /** Undefined if the file has to count as a whole. */
 export function sourceLines(text: string): SourceLines | undefined {
@@ -68,12 +70,21 @@ export function sourceLines(text: string): SourceLines | undefined {
     const begun = open ?? (isDirective && !/^\s*#\s*pragma/.test(code) ? 'directive' : 'code')
     const kind = shown === '' && begun === 'code' ? 'empty' : begun
     const continues = open === 'directive'
-    const isContinued = blanked.endsWith('\0') || /\\\r?$/.test(written)
+    const isSpliced = /\\\r?$/.test(written)
+    const isContinued = blanked.endsWith('\0') || isSpliced
     open = isContinued && (open !== undefined || /[^\s\\]/.test(code)) ? begun : undefined
     hasOddDirective ||= kind === 'directive' && QUIET_WHEN_PREPROCESSING.test(code)
     if (kind === 'code') section.code += `${code}\n`
     const indentation = /^[ \t\v\f]*(?=\S)/.exec(written)?.[0]
-    return { kind, text: written.slice(0, shown.length), code, indentation, section: sections.length - 1, continues }
+    return {
+      kind,
+      text: written.slice(0, shown.length),
+      code,
+      indentation,
+      section: sections.length - 1,
+      continues,
+      isSpliced,
+    }
   })
   if (hasOddDirective) return undefined
   const hasLineComment = comments.some(({ from }) => text.startsWith('//', from))
@@ -108,6 +119,7 @@ export interface CompiledLines {
   /** Of their numbers. */
   readonly positions: Sha256Hex
   readonly words: readonly string[]
+  readonly hasBalancedBraces: boolean
   /** For each section that counts, how many lines of code precede it. */
   readonly offsets: ReadonlyMap<number, number>
 }
@@ -147,15 +159,33 @@ export function compiledLines(source: SourceLines, counted: ReadonlySet<number>,
     numbers.push(at)
     gap.clear()
   }
-  return { digest: sha256(texts.join('\n')), positions: sha256(numbers.join()), words: wordsIn(code), offsets }
+  return {
+    digest: sha256(texts.join('\n')),
+    positions: sha256(numbers.join()),
+    words: wordsIn(code),
+    hasBalancedBraces: hasBalancedBraces(code),
+    offsets,
+  }
 }
 
 /** Without repetitions. Words in literals count too, for the sake of `_Pragma`. */
 export function wordsIn(text: string): readonly string[] {
-  return [...new Set(text.match(/[\w$\x80-\xff]+/g))]
+  const words = new Set(text.match(/[\w$\x80-\xff]+/g))
+  // Not every compiler takes `$` or a byte order mark for a part of a name.
+  for (const word of words) if (/\W/.test(word)) for (const part of word.match(/\w+/g) ?? []) words.add(part)
+  return [...words]
 }
 
 const BRACKETS = /"(?:[^"\\\n]|\\[\s\S])*"|'(?:[^'\\\n]|\\[\s\S])*'|^[ \t]*#(?:.*\\\n)*.*|[();{}=]/gm
+
+function hasBalancedBraces(code: string): boolean {
+  let depth = 0
+  for (const [token] of code.matchAll(BRACKETS)) {
+    if (token === '{') depth += 1
+    else if (token === '}' && --depth < 0) return false
+  }
+  return depth === 0
+}
 
 export interface Brackets {
   /** How many parentheses are left open. */

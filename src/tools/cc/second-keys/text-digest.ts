@@ -2,9 +2,10 @@ import { createHash } from 'node:crypto'
 import { factsOf, type Rename } from '../../../action/tree-files.ts'
 import { getOrInsert } from '../../../base/collections/memoize.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
-import { fileFacts } from './file-facts.ts'
+import { ASKS_FOR_DECLARATION, fileFacts } from './file-facts.ts'
 import type { KeyRules } from './key-rules.ts'
 import { type Inclusion, type OpenedFile, type PrintedCode, type PrintedMacro, readText } from './read-text.ts'
+import { repeatedLookups } from './repeated-lookups.ts'
 import type { Sources } from './source-digest.ts'
 import {
   bracketsIn,
@@ -30,9 +31,9 @@ export interface TextDigest {
   readonly opened: ReadonlyMap<number, OpenedFile>
   /** The file that each name in `positions` stands for. */
   readonly named: ReadonlyMap<string, OpenedFile | undefined>
+  /** The files whose lines cannot move, because a part of a declaration or a block is in another file. */
+  readonly anchored: ReadonlySet<OpenedFile | undefined>
   readonly definitions: readonly PrintedMacro[]
-  /** The macros that the project's code may expand. */
-  readonly used: ReadonlySet<string>
 }
 
 export interface TextDigestInit {
@@ -42,6 +43,8 @@ export interface TextDigestInit {
   /** The index of the file with this name in a line marker. */
   readonly find: (name: string) => number | undefined
   readonly rename: Rename
+  /** Set if the compiler calls a file by the name of its latest lookup: the directories that the command line has it search. */
+  readonly renamingSearchPath?: readonly string[] | undefined
   readonly rules: Pick<KeyRules, 'countsGaps' | 'lacksLineComments'>
 }
 
@@ -52,13 +55,14 @@ export interface TextDigestInit {
 export function textDigest(init: TextDigestInit): TextDigest | undefined {
   const { text, sources, rename, rules } = init
   const opened = new Map<number, OpenedFile>()
-  const pieces = readText(text, (name, isSystem) => {
+  const printed = readText(text, (name, isSystem) => {
     const index = init.find(name)
     const file = index === undefined ? undefined : (opened.get(index) ?? openFile(init, index, isSystem))
     if (file !== undefined) opened.set(file.index, file)
     return file
   })
-  if (pieces === undefined) return undefined
+  if (printed === undefined) return undefined
+  const { pieces, lookups } = printed
 
   const compiled = new Map<OpenedFile | undefined, CompiledLines>()
   const words = new Set(wordsIn(text.match(/^#pragma .*/gm)?.join(' ') ?? '')) // Their macros are expanded later.
@@ -73,7 +77,10 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
   const systemWords = ofSystem.map(({ facts }) => facts.words())
   const used = usedMacros(macros, words, (name) => systemWords.some((each) => each.has(name)))
   const hasOpenMeaning = (piece: PrintedCode | PrintedMacro) => hasMacroInPragma(piece, used)
-  if (ofProject.some(({ facts }) => facts.dependsOnDeclarations()) || pieces.some(hasOpenMeaning)) return undefined
+  const testsOfDeclarations = macrosThatTestDeclarations(macros)
+  const dependsOnDeclarations = ({ facts }: OpenedFile) =>
+    facts.dependsOnDeclarations() || testsOfDeclarations.some((name) => facts.words().has(name))
+  if (ofProject.some(dependsOnDeclarations) || pieces.some(hasOpenMeaning)) return undefined
 
   const digestOf = (file: OpenedFile) => compiled.get(file)?.digest ?? sources.files[file.index]?.digest
   const positions = new Map<string, Sha256Hex>()
@@ -105,20 +112,60 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
   // Other inputs, such as an SDK's settings, are not named in the text.
   for (const [index, file] of sources.files.entries())
     if (!opened.has(index) && !factsOf(file).isHeader) parts.push(`\0input ${file.digest} ${rename(file.path)}`)
+  const anchored = anchoredFiles(pieces, compiled)
+  for (const file of anchored) parts.push(`\0anchored ${compiled.get(file)?.positions}`)
+  const allMacros = sha256([...macros.map((macro) => macro.text), ...inclusionsIn(text, rename)].join('\n'))
+  // The text does not show whether the branch of a `pop_macro` was taken, or which files were tested for.
+  const { renamingSearchPath: searchPath } = init
+  for (const { index, facts } of ofProject)
+    if (facts.words().has('pop_macro') || (searchPath !== undefined && facts.testsForHeaders()))
+      parts.push(`\0whole ${sources.files[index]?.digest} ${allMacros}`)
+  if (searchPath !== undefined) {
+    const entered = files.flatMap(({ index }) => sources.files[index]?.path ?? [])
+    const withCode = Array.from(numbers.keys(), (inclusion) => inclusion?.name ?? '')
+    const isInput = (name: string) => init.find(name) !== undefined
+    parts.push(
+      ['\0lookups', ...repeatedLookups(lookups, { entered, withCode, searchPath, isInput }).map(rename)].join('\0'),
+    )
+  }
   return {
     digest: createHash('sha256').update(parts.join(''), 'latin1').digest('hex') as Sha256Hex,
     positions,
-    macros: sha256([...macros.map((macro) => macro.text), ...inclusionsIn(text, rename)].join('\n')),
+    macros: allMacros,
     testsForHeaders: ofProject.some(({ facts }) => facts.testsForHeaders()),
     opened,
     named,
     definitions: macros,
-    used,
+    anchored,
   }
 }
 
 function isMacro(piece: PrintedCode | PrintedMacro): piece is PrintedMacro {
   return 'name' in piece
+}
+
+/** The macros of the system and the command line that lead to a condition which earlier declarations can change. */
+function macrosThatTestDeclarations(macros: readonly PrintedMacro[]): readonly string[] {
+  const others = macros.filter(({ inclusion: { file } }) => file === undefined || file.isSystem)
+  const names = new Set(others.flatMap(({ name, text }) => (ASKS_FOR_DECLARATION.test(text) ? name : [])))
+  for (const name of names) for (const macro of others) if (macro.text.includes(name)) names.add(macro.name)
+  return [...names]
+}
+
+/** Debug information may put a line of one file under the name of another, if a declaration or a block spans both. */
+function anchoredFiles(
+  pieces: readonly (PrintedCode | PrintedMacro)[],
+  compiled: ReadonlyMap<OpenedFile | undefined, CompiledLines>,
+): ReadonlySet<OpenedFile | undefined> {
+  const anchored = new Set(compiled.keys().filter((file) => !compiled.get(file)?.hasBalancedBraces))
+  let previous: PrintedCode | undefined
+  for (const piece of pieces) {
+    if (isMacro(piece) || /^(?:[^\0]*\0)?\s*#/.test(piece.text)) continue
+    if (previous && previous.inclusion !== piece.inclusion && !';{}'.includes(previous.text.trimEnd().slice(-1)))
+      anchored.add(previous.inclusion.file).add(piece.inclusion.file)
+    previous = piece
+  }
+  return anchored
 }
 
 /** clang expands a pragma's macros only when it compiles, and the text does not show `__LINE__` or what `pop_macro` has done. */

@@ -15,7 +15,7 @@ import { hiddenFromText } from '../preprocessed/hidden-from-text.ts'
 import type { PreprocessedCompile } from './attempts.ts'
 import type { EarlierCompile } from './earlier-compiles.ts'
 import { hasUnclearPragma, isColourOption, usesPositions } from './key-rules.ts'
-import type { KeyedCompile } from './manifest.ts'
+import { type KeyedCompile, manifestOf } from './manifest.ts'
 import { textComparer } from './same-text.ts'
 import { type TextDigest, textDigest } from './text-digest.ts'
 
@@ -37,7 +37,11 @@ export async function preprocessForKeys(
   const listing = (ruleFile && dependency?.args.with(dependency.args.indexOf('-MF') + 1, ruleFile)) || []
   const options = readingOptions(invocation).filter((arg) => !isColourOption(family, arg))
   const quiet = FAMILIES[family].driver.warnsOfUnusedOptions ? ['-Qunused-arguments'] : []
-  const args = preprocessorArgs(invocation, ['-E', '-dD', ...quiet, ...listing], options)
+  const args = preprocessorArgs(
+    invocation,
+    ['-E', '-dD', ...(compile.renamesFiles ? ['-dI'] : []), ...quiet, ...listing],
+    options,
+  )
   check.watchInputs()
   const child = await runCompiler(components, call, args, TEXT_MAX_BYTES).catch(() => undefined) // It was cancelled.
   const dependencies = ruleFile === undefined ? undefined : components.files.read(ruleFile, SOURCE_MAX_BYTES)
@@ -48,7 +52,8 @@ export async function preprocessForKeys(
   const text = asBuffer(child.stdout).toString('latin1')
   if (hasUnclearPragma(text) || hiddenFromText(invocation, { text, precompiled: [] }) !== undefined) return undefined
   const find = fileFinder(sources, { cwd: call.hello.cwd, realPath: (path) => disk.realPath(path) ?? path })
-  const read = textDigest({ text, sources, find, rename, rules })
+  const renamingSearchPath = compile.renamesFiles ? invocation.options.flatMap(({ path }) => path ?? []) : undefined
+  const read = textDigest({ text, sources, find, rename, rules, renamingSearchPath })
   // While a guess is preprocessed, other recipes may create a header and remove it again.
   const isDoubtful = read?.testsForHeaders && call.guess?.asked !== undefined
   if (read === undefined || isDoubtful || !(await check.areInputsUnchanged())) return undefined
@@ -66,22 +71,25 @@ export async function preprocessForKeys(
   }
 }
 
+/** A result with messages does not fit the manifest, because they may depend on any macro. */
+const NO_MESSAGES = { outputs: new Map(), stdout: new Uint8Array(), stderr: new Uint8Array() }
+
 /** Prefers a compile whose lines have not moved, because the object may record them. */
 function sameEarlier(
-  { sources, rules }: KeyedCompile,
+  present: KeyedCompile,
   text: TextDigest,
   { earlier, isBound }: { readonly earlier: readonly EarlierCompile[]; readonly isBound: boolean },
 ): PreprocessedCompile['earlier'] {
+  const { sources, rules } = present
   const compare = textComparer({ text, files: sources.files, rules })
   let found: PreprocessedCompile['earlier']
   for (const compile of earlier) {
     const moved = compare(compile)
     if (moved === undefined) continue
-    const { key, description, sources } = compile
-    if (moved.length === 0) return { key, description, sources }
+    if (moved.length === 0) return manifestOf({ ...present, ...compile }, NO_MESSAGES)
     const hasMoved = (name: string) => moved.some((file) => file === text.named.get(name))
     const positions = new Map([...text.positions].filter(([name]) => !hasMoved(name)))
-    if (!isBound) found ??= { key, description, sources, positions }
+    if (!isBound) found ??= manifestOf({ ...present, ...compile, positions }, NO_MESSAGES)
   }
   return found
 }

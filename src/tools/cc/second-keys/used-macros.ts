@@ -54,8 +54,12 @@ export function usedMacros(
   return used
 }
 
-/** Whether `##` can make a name of these words. */
+/** The search takes quadratic time. */
+const NAME_MAX_LENGTH = 128
+
+/** Whether `##` may make a name of these words. */
 export function isMadeOf(name: string, words: Pick<ReadonlySet<string>, 'has'>): boolean {
+  if (name.length > NAME_MAX_LENGTH) return true
   const reached = new Set([0])
   for (const from of reached)
     for (let to = from + 1; to <= name.length; to += 1) if (words.has(name.slice(from, to))) reached.add(to)
