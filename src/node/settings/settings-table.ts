@@ -61,7 +61,7 @@ export const SETTINGS = {
     key: 'idle-preprocessing',
     kind: onOff,
     fallback: () => true,
-    help: 'Do not preprocess the sources of a first build after it has ended. The first [change without effect](cache.md#changes-that-cost-no-compile) to each may then cost a compile.',
+    help: 'Do not preprocess compiled sources on idle cores. Some [changes without effect](cache.md#changes-that-cost-no-compile) then cost a compile.',
   }),
   port: setting({
     flag: 'port',

@@ -40,7 +40,7 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
     // The node starts a build that it knows without Node.js.
     first.write('a.c', 'int a(void) { return 4; }\n')
     await first.hgbuild('make')
-    assert.equal(await storedResults('shared'), 3 * (1 + SECOND_KEYS) + 2)
+    assert.equal(await storedResults('shared'), 2 * (1 + SECOND_KEYS + 1) + 2, 'edited code is not preprocessed')
 
     storage.requests.length = 0
     await first.hgbuild('--no-remote', 'make', 'secret.o')
@@ -52,6 +52,16 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
     assert.match(await second.hgbuild('make', 'b.o'), /1 compile: 1 cached/)
     assert.deepEqual(readFileSync(join(second.path, 'b.o')), readFileSync(join(first.path, 'b.o')))
     assert.match((await second.hg('jobs', '--json')).stdout, /"cache":"storage"/)
+  })
+
+  test('a new runner gets a result whose source has changed without effect', async (t) => {
+    await (await runner(t, 'harmless').connectToStorage()).hgbuild('make')
+    const second = await runner(t, 'harmless', PATIENT).connectToStorage()
+    second.write('a.c', `#define UNUSED\n${second.read('a.c')}`)
+    assert.match(await second.hgbuild('make', 'a.o'), /1 compile: 1 cached/)
+    assert.match((await second.hg('jobs', '--json')).stdout, /"cache":"storage"/)
+    await second.run('cc', '-c', 'a.c', '-o', 'plain.o')
+    assert.deepEqual(readFileSync(join(second.path, 'a.o')), readFileSync(join(second.path, 'plain.o')))
   })
 
   test('a runner with another checkout and build directory gets a mapped debug build', async (t) => {
