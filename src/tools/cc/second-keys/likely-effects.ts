@@ -1,6 +1,13 @@
 import { lruCache } from '../../../base/collections/lru-cache.ts'
-import type { ChangedFile } from './earlier-compiles.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
+import { bytesOf } from '../../../base/data/content.ts'
+import { ifThere } from '../../../base/files/if-there.ts'
+import type { CompileResult } from '../../../cache/compile-result.ts'
+import type { Lookup } from '../../../cache/lookup.ts'
+import { locationOf, relocatedForm } from '../keys/project-location.ts'
+import type { ChangedFile, EarlierCompile } from './earlier-compiles.ts'
 import { fileFacts } from './file-facts.ts'
+import { type KeyedCompile, mayRecordLines } from './manifest.ts'
 import type { OpenedFile } from './read-text.ts'
 import type { Sources } from './source-digest.ts'
 import type { SourceLines } from './source-lines.ts'
@@ -29,6 +36,36 @@ export class LikelyEffects {
     const unconditional = source?.sections.flatMap(({ nesting }, at) => (nesting === 0 ? at : []))
     return source && effectOn(before(), source, new Set(unconditional))
   }
+
+  /** Whether there are earlier compiles, and each most likely had another result. The lookups only read their objects. */
+  async *differsFromAll(compile: KeyedCompile, earlier: readonly EarlierCompile[]): AsyncGenerator<Lookup, boolean> {
+    const { sources, rules } = compile
+    for (const each of earlier) {
+      const { code, lines } = Object.groupBy(each.changes, (change) => this.of(change, sources) ?? 'none')
+      if (code !== undefined) continue
+      if (!rules.hasDebugInfo || lines === undefined) return false
+      const moved = lines.flatMap(({ index }) => sources.files[index]?.path ?? [])
+      if (!(yield* testObject(each, (object) => mayRecordLines(compile, moved, object)))) return false
+    }
+    return earlier.length > 0
+  }
+}
+
+/** False if this machine no longer has the object. */
+async function* testObject(
+  { key, description }: EarlierCompile,
+  test: (object: Buffer) => boolean,
+): AsyncGenerator<Lookup, boolean> {
+  const { outputs = [] } = description
+  const form = relocatedForm(locationOf(description), outputs)
+  let passes = false
+  const fromStored = (stored: CompileResult) => {
+    const object = ifThere(() => bytesOf(form.fromStored(stored)?.outputs.get(outputs[0] ?? '')))
+    passes = object !== undefined && test(asBuffer(object))
+    return undefined
+  }
+  yield { ...form, key, isLocal: true, fromStored }
+  return passes
 }
 
 /** `compiled` are sections of the present version. */

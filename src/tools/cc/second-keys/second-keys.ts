@@ -2,8 +2,6 @@ import { encode } from 'cborg'
 import { Tree } from '../../../action/tree.ts'
 import { digestFiles } from '../../../action/tree-files.ts'
 import { lazy } from '../../../base/collections/memoize.ts'
-import { asBuffer } from '../../../base/data/bytes.ts'
-import { bytesOf } from '../../../base/data/content.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
 import { ifThere } from '../../../base/files/if-there.ts'
 import { absolutePath, isPrecompiledName } from '../../../base/paths/file-name.ts'
@@ -24,7 +22,7 @@ import { belowRoot } from '../../shared/path-map.ts'
 import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
 import { type ActionDescription, actionKey, withoutRoot } from '../keys/action-key.ts'
-import { locationOf, relocatedForm } from '../keys/project-location.ts'
+import { relocatedForm } from '../keys/project-location.ts'
 import type { QueriedCompile } from '../plans/input-queries.ts'
 import type { ResultCheck } from '../plans/result-check.ts'
 import type { PackedTree } from '../plans/tree-packer.ts'
@@ -38,7 +36,6 @@ import {
   isSecondManifest,
   type KeyedCompile,
   manifestOf,
-  mayRecordLines,
   SECOND_MANIFEST_MAX_BYTES,
   type SecondManifest,
 } from './manifest.ts'
@@ -196,38 +193,15 @@ class CompileSecondKeys implements SecondKeys {
     const { key, sources } = this.#compile
     const known = this.#isComparable ? this.#attempts.earlier.of(this.#command(), sources) : []
     const earlier = known.filter((each) => each.key !== key)
-    if (yield* this.#differsFromAll(earlier)) return
+    const mustMiss = () => this.#attempts.effects.differsFromAll(this.#compile, earlier)
+    if (yield* mustMiss()) return
     const turn = await slotFor(launcher ?? { closed }, this.#attempts.turns)
     try {
       // The calls before it may have shown more.
-      if (!(yield* this.#differsFromAll(earlier)) && isWorthIt()) await this.#preprocess(earlier)
+      if (!(yield* mustMiss()) && isWorthIt()) await this.#preprocess(earlier)
     } finally {
       turn.release()
     }
-  }
-
-  /** Whether there are earlier compiles, and each most likely had another result. The lookups only read their objects. */
-  async *#differsFromAll(earlier: readonly EarlierCompile[]): AsyncGenerator<Lookup, boolean> {
-    const { sources, rules } = this.#compile
-    for (const { key, description, changes } of earlier) {
-      const { code, lines = [] } = Object.groupBy(
-        changes,
-        (change) => this.#attempts.effects.of(change, sources) ?? 'none',
-      )
-      if (code !== undefined) continue
-      if (!rules.hasDebugInfo || lines.length === 0) return false
-      const moved = lines.flatMap(({ index }) => sources.files[index]?.path ?? [])
-      const form = relocatedForm(locationOf(description), description.outputs ?? [])
-      let differs = false
-      const inspect = (stored: CompileResult) => {
-        const object = ifThere(() => bytesOf(form.fromStored(stored)?.outputs.get(description.outputs?.[0] ?? '')))
-        differs = object !== undefined && mayRecordLines(this.#compile, moved, asBuffer(object))
-        return undefined
-      }
-      yield { ...form, key, isLocal: true, fromStored: inspect }
-      if (!differs) return false
-    }
-    return earlier.length > 0
   }
 
   async #preprocess(earlier: readonly EarlierCompile[]): Promise<void> {
