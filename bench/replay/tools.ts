@@ -54,6 +54,8 @@ async function startHybridgrid({ clients, workers }: Network, plan: Plan): Promi
     HG_MESH_KEY: keyFile,
     HG_HOME: join(folder, 'hg'),
     HG_MDNS: 'off',
+    // It would go on for minutes after a build, on text that a replayed compiler only imitates.
+    HG_IDLE_PREPROCESSING: 'off',
     NODE_OPTIONS: `--require "${join(import.meta.dirname, 'core-count.cjs')}"`,
     NODE_COMPILE_CACHE: join(plan.relinked, 'code'),
   })
