@@ -33,7 +33,7 @@ describe('CI runners that share a bucket', { skip: storageToolsMissing() }, () =
   }
 
   test('results are stored when hgbuild returns, and a new runner uses them', async (t) => {
-    const first = await runner(t, 'shared').connectToStorage()
+    const first = await runner(t, 'shared', { HG_IDLE_PREPROCESSING: 'off' }).connectToStorage()
     storage.fault = 'slow-uploads'
     assert.match(await first.hgbuild('make'), /2 compiles: 2 here[^\n]*\n$/)
     assert.equal(await storedResults('shared'), 2 * (1 + SECOND_KEYS + 1), 'each with its manifests and its marker')
