@@ -1,11 +1,12 @@
 /*
- * `observe LOG LIBRARY PROGRAM ARG...` runs PROGRAM, with LIBRARY preloaded unless that is empty. A separate process
- * records what the program and its descendants ask of the system. If it cannot, the program runs all the same.
- * src/observer/observer-log.ts describes the log.
+ * `observe [-a NAME] LOG LIBRARY PROGRAM ARG...` runs PROGRAM, with LIBRARY preloaded unless that is empty, and with NAME
+ * as its `argv[0]`. A separate process records what the program and its descendants ask of the system. If it cannot, the
+ * program runs all the same. src/observer/observer-log.ts describes the log.
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/ptrace.h>
 #include <unistd.h>
 
@@ -39,6 +40,8 @@ static bool preload(const char *library) {
 }
 
 int main(int argc, char **argv) {
+  char *name = argc > 2 && strcmp(argv[1], "-a") == 0 ? argv[2] : NULL;
+  if (name != NULL) argc -= 2, argv += 2;
   if (argc < 4) return 2;
   is_filtered = getenv(TRAPS_VARIABLE) == NULL;
   log_path = argv[1];
@@ -48,7 +51,9 @@ int main(int argc, char **argv) {
     unsetenv(TRAPS_VARIABLE);
     unsetenv(PLUGIN_TRAPS_VARIABLE);
   }
-  execv(argv[3], argv + 3);
-  perror(argv[3]);
+  const char *program = argv[3];
+  if (name != NULL) argv[3] = name;
+  execv(program, argv + 3);
+  perror(program);
   return 127;
 }

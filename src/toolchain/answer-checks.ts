@@ -98,7 +98,9 @@ export class AnswerChecks {
     // An upgrade of hybridgrid may have removed it.
     if (observer === undefined || !disk.exists(program)) return { answer: await processes.ask(argv, init) }
     const file = join(observer.logDirectory, `hg-${observer.random.hex(8)}.log`)
-    const answer = await processes.ask(argv, { ...init, runUnder: [program, file, ''] })
+    const [name = '', ...args] = argv
+    const { executable = name, ...rest } = init
+    const answer = await processes.ask([executable, ...args], { ...rest, runUnder: [program, '-a', name, file, ''] })
     const log = parseLog(unnoted(() => disk.read(file)) ?? new Uint8Array(), init.cwd)
     unlink(file, () => undefined) // There may be none where tracing is forbidden.
     return { answer, accesses: log.isComplete ? installationAccesses(log.accesses, argv, init) : undefined }

@@ -127,8 +127,9 @@ export class Queries {
     const observation = this.#checks.begin(call)
     const isObserved = dependsOn === 'installation' || dependsOn === 'reported-files'
     const run: RunQuery = (changes) => {
-      const { argv, cwd = '/', env = {}, withinMs, maxBytes } = { ...query, ...changes }
-      const init = { cwd, env: definedOf(env), ...(withinMs && { withinMs }), ...(maxBytes && { maxBytes }) }
+      const { argv, executable, cwd = '/', env = {}, withinMs, maxBytes } = { ...query, ...changes }
+      const limits = { ...(withinMs && { withinMs }), ...(maxBytes && { maxBytes }) }
+      const init = { cwd, env: definedOf(env), ...(executable && { executable }), ...limits }
       return isObserved ? observation.run(processes, argv, init) : processes.ask(argv, init)
     }
     const answer = await query.parse(run, observation.addProbed)

@@ -1,6 +1,7 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import { isOurWrapper } from '../base/launcher/wrapper-record.ts'
 import { isNormalPath } from '../base/paths/normal-path.ts'
+import { unnoted } from '../inputs/dependencies.ts'
 import { disk } from '../inputs/reads.ts'
 import { COMPILER_WRAPPERS } from './compiler-wrappers.ts'
 
@@ -34,6 +35,14 @@ export function findBehindWrappers(
 /** Whether `path` resolves to `driver` through symlinks alone, with no wrapper in between. Runs nothing. */
 export function isNameOf(path: string, driver: string): boolean {
   return path === driver || findDriver(path, []) === driver
+}
+
+/**
+ * The file to run in place of `path`, which has been identified as `driver`. After its call has ended, a build may point a
+ * compiler's symlink to another program. Undefined for a wrapper or a script, which has to run itself.
+ */
+export function executableFor(path: string, driver: string | undefined): string | undefined {
+  return unnoted(() => findDriver(path, [])) === undefined ? undefined : driver
 }
 
 /** The first program of that name in `pathFolders`. */

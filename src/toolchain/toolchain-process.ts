@@ -15,6 +15,8 @@ export interface QueryInit {
   readonly withinMs?: number
   /** The limit on its output, TOOLCHAIN_ANSWER_MAX_BYTES by default. */
   readonly maxBytes?: number
+  /** The file that `argv[0]` resolves to. A node runs it even if a symlink on the way changes meanwhile. */
+  readonly executable?: string | undefined
   /** A command that is put in front, and that becomes the program. */
   readonly runUnder?: readonly string[]
 }

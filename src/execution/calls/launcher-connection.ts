@@ -15,7 +15,7 @@ export type LauncherHello = Omit<Hello, 'pid' | 'constraints'> & {
 export interface ChildRequest {
   readonly argv: readonly string[]
   /** The file to run in place of `argv[0]`. Only a spawner accepts it. */
-  readonly executable?: string
+  readonly executable?: string | undefined
   /** `NAME=value` sets, `NAME` alone unsets. */
   readonly env?: readonly string[]
   readonly stdout: StreamUse

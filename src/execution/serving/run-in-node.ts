@@ -15,7 +15,7 @@ export interface RunInNodeInit {
   /** The most bytes of each output stream. */
   readonly maxBytes: number
   /** The file that `argv[0]` resolves to. `Spawners` run it even if a symlink on the way changes meanwhile. */
-  readonly executable?: string
+  readonly executable?: string | undefined
   /** Only `Spawners` support it. */
   readonly onOutput?: NonNullable<ChildRequest['onOutput']>
 }
@@ -58,7 +58,8 @@ export function queriesThrough(
       if (!isAbsolute(argv[0] ?? '')) return forking.ask(argv, init)
       const { cwd, withinMs = TOOLCHAIN_QUERY_MS, maxBytes = TOOLCHAIN_ANSWER_MAX_BYTES, runUnder = [] } = init
       const env = Object.entries(init.env).map((variable) => variable.join('='))
-      const run = (signal: AbortSignal) => runInNode([...runUnder, ...argv], { cwd, env, maxBytes }, signal)
+      const run = (signal: AbortSignal) =>
+        runInNode([...runUnder, ...argv], { cwd, env, maxBytes, executable: init.executable }, signal)
       const child = await withDeadline(clock, withinMs, stopping, run).catch(() => 'given-up' as const)
       if (child === undefined) return forking.ask(argv, init)
       if (child === 'given-up' || child.exitCode === undefined) return undefined

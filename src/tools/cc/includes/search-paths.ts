@@ -44,6 +44,8 @@ export interface SearchPathQuery {
   readonly toolchain: ToolchainId
   /** The compiler as it was invoked; clang derives the spelling of its directories from this. */
   readonly driver: string
+  /** The file to run for it, if that is known. */
+  readonly executable?: () => string | undefined
   /** Changes with whatever else can add directories, such as selected specs files, or the effect of the environment. */
   readonly state?: string | undefined
   /** Runs the query, if `driver` is no compiler. */
@@ -181,8 +183,9 @@ export class SearchPaths {
   ): Promise<DefaultSearchPath | undefined> {
     const { driver, family, language, cwd, env, pass } = query
     const variables = Object.fromEntries(queryEnvironment(env, family))
+    const executable = query.executable?.()
     const ask = async (args: readonly string[]) => {
-      const answer = await run({ argv: [driver, ...searchPathArgs(language, args)], env: variables })
+      const answer = await run({ argv: [driver, ...searchPathArgs(language, args)], executable, env: variables })
       return answer?.exitCode === 0 ? answer.stderr : undefined
     }
     const printed = (await ask(targetArgs)) ?? ''

@@ -4,7 +4,7 @@ import type { Call } from '../../../execution/calls/call.ts'
 import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import { isNameOf } from '../../../toolchain/toolchain-driver.ts'
+import { executableFor } from '../../../toolchain/toolchain-driver.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { readingOptions } from '../calls/reading-options.ts'
 import type { CcComponents } from '../components.ts'
@@ -44,9 +44,9 @@ export async function queryPreprocessor(
   const init = { cwd, env, maxBytes: SOURCE_MAX_BYTES }
   const run = async (until: AbortSignal) => {
     // The build may have gone on, and put another program in the compiler's place.
-    const isResolved = isNameOf(compiler, toolchain.driver)
+    const executable = executableFor(compiler, toolchain.driver)
     if ((await toolchains.byDriver(compiler))?.id !== toolchain.id) return undefined
-    return runInNode(argv, isResolved ? { ...init, executable: toolchain.driver } : init, until)
+    return runInNode(argv, { ...init, executable }, until)
   }
   return lightSlots
     .acquire(signal)

@@ -8,6 +8,7 @@ import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { Queries } from '../../../toolchain/queries.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import { executableFor } from '../../../toolchain/toolchain-driver.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { listsAllInputs } from '../calls/dependency-options.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
@@ -56,7 +57,7 @@ export interface Look {
 
 /** The context of a compile, apart from its command line. */
 export interface TreeContext {
-  readonly toolchain: Pick<Toolchain, 'id' | 'family'> & Partial<Pick<Toolchain, 'target'>>
+  readonly toolchain: Pick<Toolchain, 'id' | 'family'> & Partial<Pick<Toolchain, 'target' | 'driver'>>
   /** The path by which the compiler was invoked. clang derives its own directories from it, or from `calledAs`. */
   readonly compiler: string
   readonly calledAs?: string | undefined
@@ -164,10 +165,12 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
     pass = this.#view.passes.after(context.look?.after),
   ) {
     const { toolchain, compiler, cwd, env, frontend } = context
+    const driver = context.calledAs ?? compiler
     return this.#searchPaths.find({
       family: toolchain.family,
       toolchain: toolchain.id,
-      driver: context.calledAs ?? compiler,
+      driver,
+      executable: () => (frontend ? undefined : executableFor(absolutePath(cwd, driver), toolchain.driver)),
       state: frontend?.state ?? driverState(invocation),
       processes: frontend?.processes,
       language: invocation.language,
