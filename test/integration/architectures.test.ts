@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
-import { after, before, suite, test } from 'node:test'
+import { after, before, beforeEach, suite, test } from 'node:test'
 import { MARKER_NAME } from '../../src/execution/privacy/marker.ts'
 import { type CommandOptions, runCommand, startCommand } from '../lab/command.ts'
 import { eventually } from '../lab/eventually.ts'
@@ -127,6 +127,13 @@ suite('a call with several architectures', { skip }, () => {
     project = new Project()
     mesh = await startOracleMesh('trees')
     project.nodeEnv = mesh.env
+  })
+
+  // Otherwise, a test could find the result of an earlier one whose options differ without effect.
+  let tests = 0
+  beforeEach(() => {
+    tests += 1
+    for (const name of ['a.c', 'which.c'] as const) project.write(`src/${name}`, `${SOURCES[name]}int test${tests};\n`)
   })
 
   after(async () => {
