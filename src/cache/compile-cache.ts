@@ -208,6 +208,11 @@ export class CompileCache {
     if (end) work.then(end, end)
   }
 
+  /** Whether a result is being checked or stored. */
+  get isStoring(): boolean {
+    return !this.#storing.isEmpty
+  }
+
   /** Resolves when the stores that have been asked for so far have ended, without hurrying them. */
   stored(): Promise<void> {
     return this.#storing.ended()

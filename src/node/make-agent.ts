@@ -43,10 +43,12 @@ import type { ToolchainsInUse } from '../shipping/toolchains-in-use.ts'
 import type { History } from '../status/history/history.ts'
 import { Queries } from '../toolchain/queries.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
+import { toolchainProcesses } from '../toolchain/toolchain-process.ts'
 import type { ToolClient } from '../tools/definition.ts'
 import { reasonText } from '../tools/reasons.ts'
 import { createClients, createCommandCache, describeCall, namedPaths } from '../tools/registry.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
+import { batteryWatch } from './machine/battery.ts'
 import {
   type AheadPart,
   type AheadParts,
@@ -119,13 +121,16 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const client = clientComponents(basics, parts)
   const tools = createClients(client)
   const planning = { ...client, toolFor: tools.toolFor, treeRefused: tools.treeRefused }
-  const verification = startVerification(basics, parts, planning)
   const { runInBackground, loadInterest, freeCores } = parts
+  const onBattery = batteryWatch({ clock, processes: toolchainProcesses })
+  const hasIdleCore = () => freeCores() > parts.own.worker.running && !onBattery()
+  const verification = startVerification(basics, { ...parts, hasIdleCore }, planning)
   // In a build with peers, the node's main thread has no time to spare.
   const hasSpareCore = () =>
-    parts.elsewhere.alive().length === 0 && freeCores() > 0 && parts.shared.quiet.calls < parts.cores
+    parts.elsewhere.alive().length === 0 && hasIdleCore() && parts.shared.quiet.calls < parts.cores
+  const savesPower = () => !basics.settings.workOnBattery && onBattery()
   const idleKeys = basics.settings.idlePreprocessing
-    ? new IdleKeys({ ...planning, runInBackground, hasSpareCore })
+    ? new IdleKeys({ ...planning, runInBackground, hasSpareCore, savesPower })
     : undefined
   stops.add(() => idleKeys?.stop())
   const components = { ...planning, checks: verification, idleKeys }
@@ -311,12 +316,14 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
 /** inotify queues an event before the change returns. macOS reports later, and on Windows a watch locks the directories above it. */
 function startFolderEvents(
   { clock, folderWatcher, stops }: NodeBasics,
-  { loadInterest, localSlots, lightSlots }: AgentParts,
+  { loadInterest, localSlots, lightSlots, shared }: AgentParts,
 ): FolderEvents | undefined {
   if (process.platform !== 'linux') return undefined
   const events = new FolderEvents({ clock, folderWatcher, drain: drainEvents })
   const stopRepeating = startRepeating(clock, INPUT_WATCHES_REST_MS, () => {
-    if (!loadInterest.isActive && localSlots.used + lightSlots.used === 0) events.clearIfUnused(INPUT_WATCHES_REST_MS)
+    // A result is checked after its call has ended, and that needs the events of the whole compile.
+    const isBusy = loadInterest.isActive || localSlots.used + lightSlots.used > 0 || shared.compiles.isStoring
+    if (!isBusy) events.clearIfUnused(INPUT_WATCHES_REST_MS)
   })
   stops.add(() => events.clear())
   stops.add(stopRepeating)

@@ -14,8 +14,6 @@ import { distrustList } from '../status/distrust-listing.ts'
 import type { History } from '../status/history/history.ts'
 import { JOBS_LISTED_MAX } from '../status/job-listing.ts'
 import { type BuildChecks, faultyPeers } from '../status/verification.ts'
-import { toolchainProcesses } from '../toolchain/toolchain-process.ts'
-import { batteryWatch } from './machine/battery.ts'
 import type { SharedCache } from './make-cache.ts'
 import type { NodeBasics } from './node-basics.ts'
 
@@ -24,9 +22,7 @@ export interface VerificationParts {
   readonly peers: Pick<PeerTable, 'get'>
   readonly shared: Pick<SharedCache, 'provenance'>
   readonly history: Pick<History, 'producedBy'>
-  readonly freeCores: () => number
   readonly runInBackground: RunInNode
-  readonly own: { readonly worker: { readonly running: number } }
 }
 
 type Client = Omit<
@@ -37,14 +33,19 @@ type Client = Omit<
 /** Starts checking the results of peers. */
 export function startVerification(
   { settings, stateDirectory, version, stops }: NodeBasics,
-  { mesh, peers, shared, freeCores, own, runInBackground }: VerificationParts,
+  {
+    mesh,
+    peers,
+    shared,
+    hasIdleCore,
+    runInBackground,
+  }: VerificationParts & Pick<VerificationComponents, 'hasIdleCore'>,
   client: Client,
 ): Verification {
   const isAlike = (peer: PeerId) => {
     const other = peers.get(peer)?.announcement
     return other?.version === version && other.arch === arch() && other.os === platform()
   }
-  const onBattery = batteryWatch({ clock: client.clock, processes: toolchainProcesses })
   const verification = createVerification(
     {
       ...client,
@@ -53,7 +54,7 @@ export function startVerification(
       provenance: shared.provenance,
       file: stateFile(client.log, stateDirectory, 'sampling.cbor'),
       compileInBackground: (job, signal) => compileInPlace({ ...client, runInNode: runInBackground }, job, signal),
-      hasIdleCore: () => freeCores() > own.worker.running && !onBattery(),
+      hasIdleCore,
     },
     { sampling: settings.sampling },
   )

@@ -2,6 +2,10 @@
 export class RunningTasks {
   readonly #running = new Set<Promise<unknown>>()
 
+  get isEmpty(): boolean {
+    return this.#running.size === 0
+  }
+
   /** Returns `work` itself. The caller remains responsible for handling a rejection. */
   track<T>(work: Promise<T>): Promise<T> {
     const forget = () => this.#running.delete(work)

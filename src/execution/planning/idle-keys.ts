@@ -13,6 +13,8 @@ export interface IdleKeysComponents extends Omit<PlanningComponents, keyof Secon
   readonly quiet: Pick<QuietTimes, 'wait'>
   /** Whether a build leaves a core idle that this work may take. */
   readonly hasSpareCore: () => boolean
+  /** While this is true, no keys are derived, and the compiles that wait for theirs are dropped. */
+  readonly savesPower: () => boolean
   /** Runs a program at the lowest priority. */
   readonly runInBackground: RunForGuess
 }
@@ -48,11 +50,12 @@ export class IdleKeys {
   }
 
   async #drain(): Promise<void> {
-    const { quiet, hasSpareCore, log } = this.#components
+    const { quiet, hasSpareCore, savesPower, log } = this.#components
     const { signal } = this.#stopping
     while (this.#waiting.size > 0 && !signal.aborted) {
       try {
         await quiet.wait(signal, hasSpareCore)
+        if (savesPower()) this.#waiting.clear()
         const [[name, stored] = ['']] = this.#waiting
         this.#waiting.delete(name)
         if (stored !== undefined) await this.#derive(stored, signal)

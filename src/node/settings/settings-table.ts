@@ -51,7 +51,7 @@ export const SETTINGS = {
     key: 'work-on-battery',
     kind: onOff,
     fallback: () => false,
-    help: 'Compile for other machines even while this one runs on battery.',
+    help: 'Compile for other machines, and preprocess on idle cores, even while this one runs on battery.',
   }),
   idlePreprocessing: setting({
     flag: 'idle-preprocessing',
