@@ -1,29 +1,16 @@
 import assert from 'node:assert/strict'
-import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { seededBytes } from '../../unit/launcher/seeded-bytes.ts'
 import { seeds } from '../../unit/tools/seeds.ts'
+import { damagedPrograms } from '../damaged-programs.ts'
 import { type LoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { Project, startNodes } from './project.ts'
 
-const REPOSITORY = join(import.meta.dirname, '../../..')
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-damaged-scanner-')))
 after(() => rmSync(folder, { recursive: true, force: true }))
-
-/** A copy of the programs whose scanner leaves out every header with `lost` in its name. */
-function damagedPrograms(): string {
-  const copy = join(folder, 'package')
-  for (const part of ['bin', 'dist', 'package.json'])
-    cpSync(join(REPOSITORY, part), join(copy, part), { recursive: true })
-  symlinkSync(join(REPOSITORY, 'node_modules'), join(copy, 'node_modules'))
-  const bundle = join(copy, 'dist/pieces/hg-node.cjs')
-  const [first, ...others] = readFileSync(bundle, 'utf8').split(/(?<=files:\s*this\.#found)(?=,\s*missing:)/)
-  assert.equal(others.length, 1, 'the bundle has the answer of `ClosureWalk.done` once')
-  writeFileSync(bundle, `${first}.filter((file) => !file.name.includes('lost'))${others[0]}`)
-  return join(copy, 'bin')
-}
 
 const HEADERS = 4
 const COMMANDS = ['', '-MD', '-MMD', '-w'].flatMap((options) =>
@@ -46,7 +33,9 @@ function drawProject(next: () => number) {
 
 let bin: string
 before(() => {
-  bin = damagedPrograms()
+  // The answer of `ClosureWalk.done` leaves out every header with `lost` in its name.
+  const answer = /(?<=files:\s*this\.#found)(?=,\s*missing:)/
+  bin = damagedPrograms(folder, answer, ".filter((file) => !file.name.includes('lost'))")
 })
 
 for (const way of ['alone', 'trees', 'text'] as const) {

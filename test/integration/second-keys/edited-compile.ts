@@ -10,7 +10,7 @@ import { jobsOfBuild } from '../../lab/nodes.ts'
 import type { LoopbackNode } from '../loopback-node.ts'
 import { machineEnvironment } from '../oracle/oracle-mesh.ts'
 
-const HGBUILD = join(import.meta.dirname, '../../../bin/hgbuild')
+const BIN = join(import.meta.dirname, '../../../bin')
 
 /** A directory whose files change between compiles. */
 export class EditedProject {
@@ -19,9 +19,11 @@ export class EditedProject {
   node: LoopbackNode
   /** The build that the next compile belongs to. By default, each is a build of its own. */
   build: string | undefined
+  readonly #bin: string
   #builds = 0
 
-  constructor(folder: string, node: LoopbackNode) {
+  constructor(folder: string, node: LoopbackNode, bin = BIN) {
+    this.#bin = bin
     this.cwd = mkdtempSync(join(folder, 'project-'))
     this.node = node
   }
@@ -39,7 +41,7 @@ export class EditedProject {
     await nextFileTime()
     const since = Date.now()
     const env = { ...this.node.env, HG_NODE_STARTED: '1', HG_BUILD: build }
-    const ended = await this.#run([HGBUILD, '--quiet', ...options, ...argv], env)
+    const ended = await this.#run([join(this.#bin, 'hgbuild'), '--quiet', ...options, ...argv], env)
     const job = (await jobsOfBuild(this.node, build, 50)).find(({ startedAt }) => startedAt >= since)
     assert.ok(job, `the node saw ${argv.join(' ')}`)
     return { ended, job }
@@ -48,8 +50,12 @@ export class EditedProject {
   /** Compiles, and asserts that a result from the cache is the plain compiler's. */
   async compare(argv: readonly string[], message = argv.join(' ')): Promise<JobStatus> {
     const { ended, job } = await this.compile(argv)
-    if (job.cache !== null) assert.deepEqual(ended, await this.#run(argv, machineEnvironment()), message)
+    if (job.cache !== null) assert.deepEqual(ended, await this.plain(argv), message)
     return job
+  }
+
+  plain(argv: readonly string[]) {
+    return this.#run(argv, machineEnvironment())
   }
 
   async #run(argv: readonly string[], env: Readonly<Record<string, string>>) {
