@@ -65,13 +65,13 @@ export const HISTORIES: readonly History[] = [
     options: '-std=c99 -DLUA_USE_LINUX',
   }),
   historyOf({
-    name: 'ninja',
-    url: 'https://github.com/ninja-build/ninja',
-    last: 'a85cbaf452dcce72d5d3118399255cc45b0a0e57',
-    paths: ['src'],
-    sources: 'src/*.cc',
-    exclude: /test|bench|win32|browse|\.in\./,
-    options: '-std=c++17',
+    name: 'LevelDB',
+    url: 'https://github.com/google/leveldb',
+    last: '29465588d3dfdc80fba5e198037582b8fdb5dd60',
+    paths: ['db', 'include', 'port', 'table', 'util'],
+    sources: '{db,table,util}/*.cc',
+    exclude: /test|bench|windows/,
+    options: '-std=c++17 -I. -Iinclude -DLEVELDB_PLATFORM_POSIX',
   }),
 ]
 
