@@ -12,6 +12,8 @@ const twice = {
 }
 const JOINS = '#define JOIN(a, b) a##b\n'
 
+const unsafe = (edge: string) => `#if QUIET\n#pragma clang unsafe_buffer_usage ${edge}\n#endif\n`
+
 /** These leave the tokens or the lines of code as they are, but change the object or the messages. */
 export const WITH_EFFECT: readonly Change[] = [
   { name: 'a macro that another one expands', files: api('#define A «1|2»\n#define B A\n', 'int n = B;\n') },
@@ -387,5 +389,137 @@ export const WITH_EFFECT: readonly Change[] = [
     options: '-g -I«.|d/..»',
     only: 'clang',
     driver: 'clang-14',
+  },
+  {
+    name: 'a builtin that a header of intrinsics declares',
+    files: source('#include <x86gprintrin.h>\n#if __has_builtin(__builtin_ia32_pdep_si)\nint a = «1|2»;\n#endif\n'),
+    only: 'gcc',
+  },
+  {
+    name: 'a builtin that a target attribute declares',
+    files: source(
+      '__attribute__((target("avx2"))) void f(void) {}\n#if __has_builtin(__builtin_ia32_addpd256)\nint a = «1|2»;\n#endif\n',
+    ),
+    only: 'gcc',
+  },
+  {
+    name: 'a declaration that a system header tests',
+    files: {
+      'a.c': 'static int abs;\n#include <s.h>\n#if HAS\nint a = 1;\n#else\nint a = «2|3»;\n#endif\nint *p = &abs;\n',
+      's/s.h': '#if __has_builtin(abs)\n#define HAS 1\n#else\n#define HAS 0\n#endif\n',
+    },
+    options: '-w -isystem s',
+    only: 'gcc',
+  },
+  {
+    name: 'an attribute that a pragma makes known',
+    files: source(
+      '#pragma GCC diagnostic ignored_attributes "v::x"\n#if __has_c_attribute(v::x)\nint a = «1|2»;\n#endif\n',
+    ),
+    options: '-std=gnu2x',
+    only: 'gcc',
+  },
+  {
+    name: 'a directive between a macro and its arguments',
+    files: source('int f(int);\n#define f(x) 7\nint g(void) { return f\n«#define UNUSED|»\n(2); }\n'),
+    needs: 'files',
+  },
+  {
+    name: 'a directive after an empty macro',
+    files: source('#define E\nvoid f(int x) {\n (void)x;\nE\n«|#define U»\n;\n}\n'),
+    options: '-Wextra-semi-stmt',
+    only: 'clang',
+  },
+  {
+    name: 'a pragma that is not printed',
+    ...cxx(`#include "c.h"\n${unsafe('begin')}int f(int *p) { return p[3]; }\n${unsafe('end')}`, {
+      'c.h': '#define QUIET «1|0»\n',
+    }),
+    options: '-Wunsafe-buffer-usage -Werror',
+    only: 'clang',
+    driver: 'clang++-19',
+  },
+  {
+    name: 'the branch that gives a macro its argument',
+    ...cxx(
+      '#include <s.h>\n#define ID(x) x\nint f(long x) { return ID(\n#ifdef A\nC(x)\n#else\n((int)(x))\n#endif\n); }\n',
+      { 's/s.h': '#define C(x) ((int)(x))\n' },
+    ),
+    options: '-isystem s -Wold-style-cast «-DA|»',
+    only: 'clang',
+    needs: 'text',
+  },
+  {
+    name: 'a pop_macro from the command line',
+    files: source('PUSH\n#define x x\n#ifdef P\nPOP\n#endif\nint f(int x) { return x == x; }\n'),
+    options: '-Wall -DPUSH=_Pragma("push_macro(\\"x\\")") -DPOP=_Pragma("pop_macro(\\"x\\")") «|-DP»',
+    only: 'clang',
+    needs: 'text',
+  },
+  {
+    name: 'the branch of a warning',
+    files: {
+      'a.c': '#if __has_include(<x.h>)\nvoid f(void) { int u; }\n#else\nvoid f(void) { int u; }\n#endif\n',
+      'more/x.h': '',
+    },
+    options: '-Wunused «|-Imore»',
+    only: 'gcc',
+    needs: 'text',
+    keepsMacros: true,
+  },
+  {
+    name: 'the branch of a macro in a note',
+    files: {
+      'a.c':
+        '#if __has_include(<x.h>)\n#define M(x) ((x) << 40)\n#else\n#define M(x) ((x) << 40)\n#endif\nint f(int x) { return M(x); }\n',
+      'more/x.h': '',
+    },
+    options: '-g «|-Imore»',
+    only: 'clang',
+    driver: 'clang-19',
+    needs: 'text',
+    keepsMacros: true,
+  },
+  {
+    name: 'a documentation comment that is fatal',
+    files: api('/** @param «a|b» c */\nint g(int a);\n'),
+    options: '-Wfatal-errors=documentation',
+    only: 'clang',
+  },
+  {
+    name: 'indentation that is fatal',
+    files: source('void g(void);\nvoid f(int x) {\n  if (x)\n    g();\n«#undef X|»\n    g();\n}\n'),
+    options: '-Wfatal-errors=misleading-indentation',
+    only: 'clang',
+    needs: 'text',
+  },
+  {
+    name: 'a system macro that only a system header uses',
+    files: {
+      'a.c': '#include <m.h>\n#include <s.h>\nint f(int x) { return h(x); }\n',
+      's/m.h': '«|#define g(x) g(x)»\n',
+      's/s.h': 'int g(int);\nstatic inline int h(int a) { return g(a + 1); }\n',
+    },
+    options: '-g -isystem s',
+    only: 'clang',
+    needs: 'text',
+  },
+  {
+    name: 'the checksum behind a symlink',
+    files: {
+      'a.c': '#include "l.h"\n#if 0\n#include "v1.h"\n#include "v2.h"\n#endif\n',
+      'v1.h': 'int v; // 1\n',
+      'v2.h': 'int v; // 2\n',
+    },
+    links: { 'l.h': 'v«1|2».h' },
+    options: '-g',
+    only: 'clang',
+    needs: 'text',
+  },
+  {
+    name: 'a line in a word with two splices',
+    files: source('«|\n»int n = __LI\\\n\\\nNE__;\n'),
+    only: 'gcc',
+    needs: 'files',
   },
 ]

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
@@ -31,16 +31,22 @@ type Route = keyof typeof ROUTES
 
 /** Returns a function that writes one side of a change, and gives its command line. */
 function sidesOf(project: EditedProject, compiler: string, route: Route, change: Change) {
-  const { source = 'a.c', files, options = '' } = change
-  const own = `int row${++rows};\n` // No row may find the result of another.
+  const { source = 'a.c', files, links = {}, options = '' } = change
+  // No row may find the result of another, or be preprocessed because another's source has its name.
+  const own = `row${++rows}-${source}`
   return (side: 0 | 1) => {
     const chosen = (text: string) => text.replace(/«([^|]*)\|([^»]*)»/g, (_, ...sides) => sides[side])
-    const texts = Object.entries(files).map(([name, text]) => [name, chosen(text) + (name === source ? own : '')])
+    const texts = Object.entries(files).map(([name, text]) => [name === source ? own : name, chosen(text)])
     project.write(Object.fromEntries(texts))
+    for (const [name, target] of Object.entries(links)) {
+      rmSync(join(project.cwd, name), { force: true })
+      symlinkSync(chosen(target), join(project.cwd, name))
+    }
     project.build = route === 'files' ? cold : undefined
-    const other = route === 'text' && side === 1 ? ['-DOTHER_COMMAND'] : []
+    const other = route === 'text' && side === 1 && !change.keepsMacros ? ['-DOTHER_COMMAND'] : []
+    const output = options.includes('-o ') ? [] : ['-o', 'a.o']
     const driver = source === 'a.c' ? compiler : { gcc: 'g++', clang: 'clang++' }[compiler]
-    return [`${change.driver ?? driver}`, '-c', ...(chosen(options).match(/\S+/g) ?? []), ...other, source]
+    return [`${change.driver ?? driver}`, '-c', ...(chosen(options).match(/\S+/g) ?? []), ...other, ...output, own]
   }
 }
 

@@ -4,7 +4,11 @@ export interface Change {
   /** `a.c` by default. */
   readonly source?: string
   readonly files: Readonly<Record<string, string>>
+  /** The targets of symlinks. */
+  readonly links?: Readonly<Record<string, string>>
   readonly options?: string
+  /** Set if the second command must not get another `-D`. */
+  readonly keepsMacros?: boolean
   /** Both by default. */
   readonly only?: 'gcc' | 'clang'
   /** A particular version of that compiler. */
@@ -37,6 +41,16 @@ export const WITHOUT_EFFECT: readonly Change[] = [
     name: 'a header that is never opened',
     files: { ...api('#ifdef _WIN32\n#include "win.h"\n#endif\n'), 'win.h': 'int «a|b»;\n' },
     options: '-g -MD',
+  },
+  {
+    name: 'a header that is never opened, with -g3',
+    files: { ...api('#ifdef _WIN32\n#include "win.h"\n#endif\n'), 'win.h': 'int «a|b»;\n' },
+    options: '-g3 -MD',
+    keepsMacros: true,
+  },
+  {
+    name: 'a macro beside a pragma for another compiler',
+    files: api('#ifdef _MSC_VER\n#pragma warning(disable: 4100)\n#endif\n#define VERSION «1|2»\n'),
   },
   {
     name: 'a new header with only macros',

@@ -18,12 +18,9 @@ export interface FileFacts {
   /** The same without the lines that define or undefine a macro. */
   readonly wordsOutsideMacros: () => ReadonlySet<string>
   readonly testsForHeaders: () => boolean
-  /** Whether it has a condition that earlier declarations can change, which only the compiler proper sees. */
-  readonly dependsOnDeclarations: () => boolean
+  /** Whether a pattern matches outside its comments and its definitions of macros. */
+  matchesOutsideMacros(pattern: RegExp): boolean
 }
-
-export const ASKS_FOR_DECLARATION =
-  /__is_identifier|__has_(?:constexpr_)?builtin\b(?<!(?:define|ifn?def|defined)[ \t(]{1,9}\w{13,23})(?![ \t]*\([ \t]*__builtin_)/
 
 /** A comment or a raw string may end in a line that only looks like a definition. */
 const MACRO_LINES = /^[ \t]*#[ \t]*(?:define|undef)[ \t](?!.*(?:\*\/|\)[^\s()\\]{0,16}")).*/gm
@@ -38,16 +35,16 @@ export function fileFacts({ files, contents }: Sources, index: number): FileFact
   const known = digest && FACTS.get(digest)
   const bytes = known ? undefined : contents(index)
   if (digest === undefined || bytes === undefined) return known
-  const mentions = (pattern: RegExp) => lazy(() => readingsOf(bytes).some((text) => pattern.test(text)))
+  const outsideMacros = () => readingsWithoutComments(bytes).map((text) => text.replace(MACRO_LINES, ''))
+  const matches = new Map<string, boolean>()
   const facts = {
     bytes: bytes.length,
     lines: lazy(() => (bytes.length > LEXED_MAX_BYTES ? undefined : sourceLines(asBuffer(bytes).toString('latin1')))),
     words: lazy(() => new Set(readingsWithoutComments(bytes).flatMap(wordsIn))),
-    wordsOutsideMacros: lazy(
-      () => new Set(readingsWithoutComments(bytes).flatMap((text) => wordsIn(text.replace(MACRO_LINES, '')))),
-    ),
-    testsForHeaders: mentions(/__has_include/),
-    dependsOnDeclarations: mentions(ASKS_FOR_DECLARATION),
+    wordsOutsideMacros: lazy(() => new Set(outsideMacros().flatMap(wordsIn))),
+    testsForHeaders: lazy(() => readingsOf(bytes).some((text) => text.includes('__has_include'))),
+    matchesOutsideMacros: (pattern: RegExp) =>
+      matches.getOrInsertComputed(pattern.source, () => outsideMacros().some((text) => pattern.test(text))),
   }
   FACTS.set(digest, facts)
   return facts

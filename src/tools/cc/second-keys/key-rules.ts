@@ -15,6 +15,8 @@ export interface KeyRules {
   readonly ignoresComments: boolean
   /** All that does not reach the compiler proper, so that the key can be made from preprocessed text. */
   readonly mayUseText: boolean
+  /** Whether that key must cover each file that was opened, and every macro. */
+  readonly countsWholeFiles: boolean
   readonly hasDebugInfo: boolean
   /** Whether the object may have line numbers without the names of their files. */
   readonly computesPositions: boolean
@@ -38,8 +40,9 @@ export function keyRules(invocation: CompileInvocation, target: string): KeyRule
 
 const rulesOf = oncePerObject((options: readonly ClassifiedOption[]): KeyRules => {
   const has = (option: RegExp) => argsOf(options).some((arg) => option.test(arg))
+  const warnsOf = (group: RegExp) => argsOf(options).some((arg) => group.test(WARNING.exec(arg)?.[1] ?? 'none'))
   const lacksLineComments = has(/^-ansi$|^--?std=(?:c89|c90|iso9899:199[04]\d*)$/)
-  const readsOnlyCode = options.every(isUnderstood) && !has(READS_COMMENTS)
+  const readsOnlyCode = options.every(isUnderstood) && !warnsOf(/^(?:documentation|everything)/) && !has(OTHER_ENCODING)
   const definitions = options.flatMap(({ args }) => (/^-[DU]/.test(args[0] ?? '') ? args : []))
   const hasOddDefinition = definitions.some(
     (arg) => QUIET_WHEN_PREPROCESSING.test(arg) || (lacksLineComments && arg.includes('//')),
@@ -47,14 +50,11 @@ const rulesOf = oncePerObject((options: readonly ClassifiedOption[]): KeyRules =
   const hasDebugInfo = has(/^-g(?!0$)/)
   return {
     ignoresComments: readsOnlyCode && !lacksLineComments,
-    mayUseText:
-      readsOnlyCode &&
-      !hasOddDefinition &&
-      !has(READS_MORE_THAN_TEXT) &&
-      options.every(({ trait }) => trait !== 'macro-debug'),
+    mayUseText: readsOnlyCode && !hasOddDefinition && !has(/^-imacros/), // The text of that file is not printed.
+    countsWholeFiles: warnsOf(READS_MORE_THAN_TEXT) || options.some(({ trait }) => trait === 'macro-debug'),
     hasDebugInfo,
     computesPositions: has(/^-fsanitize|^--?std=\w+\+\+(?!98|0[3x]|1\w|2[0-3ab])/), // C++26 has contracts and reflection.
-    countsGaps: has(/^-W(?:error=)?(?:all|extra|most|misleading-indentation|implicit-fallthrough.*)?$/),
+    countsGaps: warnsOf(/^(?:all|extra|most|misleading-indentation|implicit-fallthrough.*)?$/),
     lacksLineComments,
   }
 })
@@ -65,10 +65,12 @@ function isUnderstood({ args: [arg = ''], paths, stage }: ClassifiedOption): boo
 }
 
 const SANITIZER = /^-f(?:no-)?sanitize(?:-recover|-trap)?(?:=|$)/
-/** Checks of documentation, and encodings in which any byte may be part of another character. */
-const READS_COMMENTS = /^-W(?:error=)?(?:documentation|everything)|^-finput-charset=(?!utf-?8$)/i
-/** These warn about system headers or any comment, or read a file whose text is not printed. */
-const READS_MORE_THAN_TEXT = /^-W(?:error=)?(?:system-headers|traditional$|implicit-fallthrough=1)|^-imacros/
+/** An option that turns on a group of warnings. */
+const WARNING = /^-W(?:error=|fatal-errors=)?(.*)/
+/** An encoding in which any byte may be part of another character. */
+const OTHER_ENCODING = /^-finput-charset=(?!utf-?8$)/i
+/** These warn about system headers, or about any comment. */
+const READS_MORE_THAN_TEXT = /^(?:system-headers|traditional$|implicit-fallthrough=1)/
 
 export function isColourOption(family: CompilerFamily, arg: string): boolean {
   return FAMILIES[family].diagnostics.colourOption.test(arg)
@@ -115,7 +117,7 @@ export function dependencyArguments(invocation: CompileInvocation): readonly str
 
 /** A pragma may turn on any warning, and the preprocessor alone evaluates some conditions in another way than the compiler. */
 const HIDDEN_FROM_PREPROCESSOR =
-  /^[ \t]*#pragma\s+(?:(?:GCC|clang)\s+diagnostic\s+(?!push|pop|ignored)|clang\s+fp\s.*eval_method|float_control)/m
+  /^[ \t]*#pragma\s+(?:(?:GCC|clang)\s+diagnostic\s+(?!push|pop|ignored\b)|clang\s+fp\s.*eval_method|float_control)/m
 
 export function hasUnclearPragma(text: string): boolean {
   return HIDDEN_FROM_PREPROCESSOR.test(text)

@@ -218,7 +218,9 @@ class CompileSecondKeys implements SecondKeys {
 
   #candidatesOf({ exact, movable, positions, macros, dependencies }: PreprocessedCompile): readonly Candidate[] {
     const candidate = (kind: string, digest: Sha256Hex, more?: Pick<KeyedCompile, 'positions'>) => ({
-      places: placesOf(this.#keyOf(kind, { args: this.#args().compiling }, digest)),
+      places: placesOf(
+        this.#keyOf(kind, { args: this.#args().compiling, tree: { ...this.#tree(), folders: [] } }, digest),
+      ),
       compile: { ...this.#compile, macros, dependencies, ...more },
     })
     return [
@@ -244,7 +246,7 @@ function lookupOf(compile: KeyedCompile, earlier: SecondManifest): Lookup {
 }
 
 /** Change this whenever a second key covers something else. */
-const ENCODING = 'second key 2'
+const ENCODING = 'second key 3'
 
 function placesOf(key: ActionKey, shared = SHARED_MANIFESTS_MAX): ManifestPlaces {
   const at = (place: string | number) => sha256(`${key} ${place}`) as ActionKey

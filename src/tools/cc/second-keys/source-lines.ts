@@ -138,17 +138,21 @@ export function countedSections(source: SourceLines, printed: ReadonlySet<number
   return counted
 }
 
+/** Within a statement, a directive may separate a macro from its arguments, or from the token after it. */
+const ENDS_STATEMENT = /[;{}]$|^\s*#/
+
 /**
  * With `countsGaps`, the digest also covers what warnings about misleading indentation see between two lines of code:
  * directives, and the indentation of any text.
  */
 export function compiledLines(source: SourceLines, counted: ReadonlySet<number>, countsGaps: boolean): CompiledLines {
-  const code = Array.from(counted, (at) => source.sections[at]?.code).join('')
+  const allCode = Array.from(counted, (at) => source.sections[at]?.code).join('')
   const [texts, numbers, offsets] = [[] as string[], [] as number[], new Map<number, number>()]
   const gap = new Set<string>()
-  for (const [at, { kind, text, indentation, section }] of source.lines.entries()) {
+  let isInStatement = false
+  for (const [at, { kind, text, code, indentation, section }] of source.lines.entries()) {
     if (kind !== 'code' || !counted.has(section)) {
-      if (countsGaps && kind === 'directive') gap.add('#')
+      if ((countsGaps || isInStatement) && kind === 'directive') gap.add('#')
       if (countsGaps && indentation !== undefined) gap.add(`>${indentation}`)
       continue
     }
@@ -158,12 +162,13 @@ export function compiledLines(source: SourceLines, counted: ReadonlySet<number>,
     texts.push(`${relevant}\0${text}`)
     numbers.push(at)
     gap.clear()
+    if (code.trim() !== '') isInStatement = !ENDS_STATEMENT.test(code.trimEnd())
   }
   return {
     digest: sha256(texts.join('\n')),
     positions: sha256(numbers.join()),
-    words: wordsIn(code),
-    hasBalancedBraces: hasBalancedBraces(code),
+    words: wordsIn(allCode),
+    hasBalancedBraces: hasBalancedBraces(allCode),
     offsets,
   }
 }

@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto'
-import { factsOf, type Rename } from '../../../action/tree-files.ts'
-import { getOrInsert } from '../../../base/collections/memoize.ts'
+import { BUILD_FILES_MAX, factsOf, type Rename } from '../../../action/tree-files.ts'
+import { getOrInsert, memoize } from '../../../base/collections/memoize.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
-import { ASKS_FOR_DECLARATION, fileFacts } from './file-facts.ts'
+import { fileFacts } from './file-facts.ts'
 import type { KeyRules } from './key-rules.ts'
 import { type Inclusion, type OpenedFile, type PrintedCode, type PrintedMacro, readText } from './read-text.ts'
 import { repeatedLookups } from './repeated-lookups.ts'
+import { filesWithSilentBranches } from './silent-sections.ts'
 import type { Sources } from './source-digest.ts'
 import {
   bracketsIn,
@@ -16,6 +17,7 @@ import {
   type SourceLines,
   wordsIn,
 } from './source-lines.ts'
+import { hasUnclearCondition } from './unclear-conditions.ts'
 import { usedMacros } from './used-macros.ts'
 
 /** What a compiler reads, without the numbers of the lines. */
@@ -23,7 +25,7 @@ export interface TextDigest {
   readonly digest: Sha256Hex
   /** For each file that does not count as a whole, a digest of the numbers of its lines of code, by the file's name. */
   readonly positions: ReadonlyMap<string, Sha256Hex>
-  /** Of all macros and inclusions, which only messages depend on. */
+  /** Of all macros, inclusions and printed sections, which only messages depend on. */
   readonly macros: Sha256Hex
   /** Whether a file of the project uses `__has_include`. */
   readonly testsForHeaders: boolean
@@ -45,7 +47,8 @@ export interface TextDigestInit {
   readonly rename: Rename
   /** Set if the compiler calls a file by the name of its latest lookup: the directories that the command line has it search. */
   readonly renamingSearchPath?: readonly string[] | undefined
-  readonly rules: Pick<KeyRules, 'countsGaps' | 'lacksLineComments'>
+  readonly declaresBuiltinsLate: boolean
+  readonly rules: Pick<KeyRules, 'countsGaps' | 'countsWholeFiles' | 'lacksLineComments'>
 }
 
 /**
@@ -77,10 +80,7 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
   const systemWords = ofSystem.map(({ facts }) => facts.words())
   const used = usedMacros(macros, words, (name) => systemWords.some((each) => each.has(name)))
   const hasOpenMeaning = (piece: PrintedCode | PrintedMacro) => hasMacroInPragma(piece, used)
-  const testsOfDeclarations = macrosThatTestDeclarations(macros)
-  const dependsOnDeclarations = ({ facts }: OpenedFile) =>
-    facts.dependsOnDeclarations() || testsOfDeclarations.some((name) => facts.words().has(name))
-  if (ofProject.some(dependsOnDeclarations) || pieces.some(hasOpenMeaning)) return undefined
+  if (hasUnclearCondition({ ...init, files, macros }) || pieces.some(hasOpenMeaning)) return undefined
 
   const digestOf = (file: OpenedFile) => compiled.get(file)?.digest ?? sources.files[file.index]?.digest
   const positions = new Map<string, Sha256Hex>()
@@ -114,12 +114,19 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
     if (!opened.has(index) && !factsOf(file).isHeader) parts.push(`\0input ${file.digest} ${rename(file.path)}`)
   const anchored = anchoredFiles(pieces, compiled)
   for (const file of anchored) parts.push(`\0anchored ${compiled.get(file)?.positions}`)
-  const allMacros = sha256([...macros.map((macro) => macro.text), ...inclusionsIn(text, rename)].join('\n'))
-  // The text does not show whether the branch of a `pop_macro` was taken, or which files were tested for.
+  for (const { index } of ofSystem) parts.push(`\0system ${sources.files[index]?.digest}`)
+  const allMacros = digestOfSteps(init, ofProject, macros)
+  // The text does not show what a `pop_macro` has done, or which files were tested for.
   const { renamingSearchPath: searchPath } = init
-  for (const { index, facts } of ofProject)
-    if (facts.words().has('pop_macro') || (searchPath !== undefined && facts.testsForHeaders()))
-      parts.push(`\0whole ${sources.files[index]?.digest} ${allMacros}`)
+  const silent = filesWithSilentBranches(ofProject, macros)
+  const isWhole = (file: OpenedFile) =>
+    rules.countsWholeFiles ||
+    silent.has(file) ||
+    words.has('pop_macro') ||
+    (searchPath !== undefined && file.facts.testsForHeaders())
+  const whole = ofProject.filter(isWhole).map(({ index }) => sources.files[index]?.digest)
+  if (whole.length > 0) parts.push(`\0whole ${whole} ${allMacros}`)
+  if (silent.size > 0) parts.push(`\0found ${sources.files.map(({ path }) => rename(path)).join('\0')}`)
   if (searchPath !== undefined) {
     const entered = files.flatMap(({ index }) => sources.files[index]?.path ?? [])
     const withCode = Array.from(numbers.keys(), (inclusion) => inclusion?.name ?? '')
@@ -144,12 +151,17 @@ function isMacro(piece: PrintedCode | PrintedMacro): piece is PrintedMacro {
   return 'name' in piece
 }
 
-/** The macros of the system and the command line that lead to a condition which earlier declarations can change. */
-function macrosThatTestDeclarations(macros: readonly PrintedMacro[]): readonly string[] {
-  const others = macros.filter(({ inclusion: { file } }) => file === undefined || file.isSystem)
-  const names = new Set(others.flatMap(({ name, text }) => (ASKS_FOR_DECLARATION.test(text) ? name : [])))
-  for (const name of names) for (const macro of others) if (macro.text.includes(name)) names.add(macro.name)
-  return [...names]
+/** Covers each macro and each inclusion with its place, and the sections that were printed. Comments do not change it. */
+function digestOfSteps(
+  { text, rename }: TextDigestInit,
+  files: readonly OpenedFile[],
+  macros: readonly PrintedMacro[],
+): Sha256Hex {
+  const nameOf = memoize(rename, BUILD_FILES_MAX)
+  const placeOf = ({ inclusion: { file, name }, line }: PrintedMacro) =>
+    file === undefined ? '' : `${nameOf(name)} ${file.source ? file.source.lines[line - 1]?.section : line}`
+  const definitions = macros.map((macro) => `${placeOf(macro)} ${macro.text}`)
+  return sha256([...definitions, ...files.map(({ printed }) => [...printed]), ...inclusionsIn(text, rename)].join('\n'))
 }
 
 /** Debug information may put a line of one file under the name of another, if a declaration or a block spans both. */
@@ -185,7 +197,7 @@ function inclusionsIn(text: string, rename: Rename): readonly string[] {
 
 function openFile({ sources, rules }: TextDigestInit, index: number, isSystem: boolean): OpenedFile | undefined {
   const facts = fileFacts(sources, index)
-  const lines = isSystem ? undefined : facts?.lines()
+  const lines = isSystem || rules.countsWholeFiles ? undefined : facts?.lines()
   const source = rules.lacksLineComments && lines?.hasLineComment ? undefined : lines
   return facts && { index, isSystem, facts, source, printed: new Set() }
 }

@@ -53,7 +53,8 @@ export async function preprocessForKeys(
   if (hasUnclearPragma(text) || hiddenFromText(invocation, { text, precompiled: [] }) !== undefined) return undefined
   const find = fileFinder(sources, { cwd: call.hello.cwd, realPath: (path) => disk.realPath(path) ?? path })
   const renamingSearchPath = compile.renamesFiles ? invocation.options.flatMap(({ path }) => path ?? []) : undefined
-  const read = textDigest({ text, sources, find, rename, rules, renamingSearchPath })
+  const declaresBuiltinsLate = FAMILIES[family].preprocessed.missesOptionPragmas
+  const read = textDigest({ text, sources, find, rename, rules, renamingSearchPath, declaresBuiltinsLate })
   // While a guess is preprocessed, other recipes may create a header and remove it again.
   const isDoubtful = read?.testsForHeaders && call.guess?.asked !== undefined
   if (read === undefined || isDoubtful || !(await check.areInputsUnchanged())) return undefined
