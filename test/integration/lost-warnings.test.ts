@@ -22,6 +22,8 @@ const WARNED: readonly (readonly [string, string, string, string?, ...string[]])
   ['gcc', '-Wmisleading-indentation', inFunction('  EACH(i)\n    g(i);\n    g(n);', '#include "a.h"'), EACH],
   ['gcc', '-Wmisleading-indentation', inFunction('  M(n);', '#include "a.h"'), SWAP('    ')],
   ['gcc', '-Wmisleading-indentation', inFunction('  if (n)\n\tg(1);\n    g(2);'), '', '-ftabstop=4'],
+  ['gcc', '-Wmisleading-indentation', inFunction('  i\\\nf (n)\n    g(1);\n    g(2);')],
+  ['clang', '-Wempty-body', inFunction('  i\\\nf (n);\n  g(n);')],
   ['gcc', '-Wcomment', '#if 0\n/* /* */\n#endif\nint a;\n'],
   ['gcc', '-Wcomment', '#include "a.h"\nint a;\n', '\ufeff#if 0\n// a \\\nb\n#endif', '-pedantic', '-g'],
   ['gcc', '-Wtrigraphs', '#if 0\n??=\n#endif\nint a;\n'],
@@ -38,7 +40,7 @@ const WARNED: readonly (readonly [string, string, string, string?, ...string[]])
 ]
 
 const ORDINARY = inFunction(
-  '  EACH(i)\n    g(i);\n  M(n); g(n);\n  do {\n    g(n--);\n  } while (n);\n  {\n    /* if (n); g(1); */\n  }',
+  '  EACH(i)\n    g(i);\n  M(n); g(n);\n  do {\n    g(n--);\n  } while (n);\n  {\n    /* if (n); g(1); */\n    g("a\\\nb"[0]);\n  }',
   '#include <pthread.h>\n#include "a.h"',
 )
 const ORDINARY_HEADER = `${EACH}\n${SWAP('  ')}\n#pragma pack(push, 1)\nstruct s { int a; };\n#pragma pack(pop)\n`

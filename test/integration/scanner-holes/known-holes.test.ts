@@ -59,6 +59,21 @@ suite('what no list of dependencies shows', () => {
     assert.deepEqual([second.job?.cache, second.job?.noTree?.reason], [null, 'pasted-time'])
   })
 
+  const LETTERS = [...'abcdefghijklm']
+  for (const [name, source] of Object.entries({
+    'an `.incbin` that two macros join': '#define A ".inc"\n#define B "bin"\n__asm__(A B " \\"blob\\"");\n',
+    'a `__has_include` that is pasted from letters':
+      `#define C(${LETTERS}) ${LETTERS.join('##')}\n#define H "new.h"\n` +
+      `#if C(${[...'__has_include']})(H)\nint n;\n#endif\n`,
+  }))
+    test(`${name} gives no stale object`, async () => {
+      const project = new Project(folder, nodes)
+      project.write({ 'a.c': source, blob: 'one' })
+      await project.compare('gcc -c a.c')
+      project.write({ blob: 'two', 'new.h': '' })
+      assert.equal((await project.compare('gcc -c a.c')).cache, null)
+    })
+
   test('a named pipe whose name macros make is left to the compiler', async () => {
     const project = new Project(folder, nodes)
     const source = '#define S(x) #x\n#define H(x) S(made/x.h)\n#include H(n)\nint n = N;\n'

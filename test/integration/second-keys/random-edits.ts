@@ -58,6 +58,11 @@ const PRAGMAS = [
 export const EDITS: Readonly<Record<string, Edit>> = {
   'a word in a comment': replace(/(?<=(?:\/\*|\/\/|^ ?\*+) [\w ]*)[a-z]+/, word),
   'another word in a comment': replace(/[a-z]+(?=[\w .]*\*\/)/, word),
+  'a sentence in a comment': replace(/(?<=^\s*(?:\/\*+|\/\/|\*+) )[A-Za-z][\w ,.]*/, (random) => `${word(random)}. `),
+  'a comment after a directive': replace(
+    /(?<=^#\s*(?:endif|else|define [^\\/]*))$/,
+    (random) => ` /* ${word(random)} */`,
+  ),
   'a comment after code': replace(/(?<=[;{}])$/, (random) => ` /* ${word(random)} */`),
   'a comment before code': replace(/(?<=^ *)(?=\w)/, (random) => `/* ${word(random)} */ `),
   'a comment line': insert((random) => `${' '.repeat(random.integer(0, 8))}/* ${word(random)} */`),
@@ -80,6 +85,8 @@ export const EDITS: Readonly<Record<string, Edit>> = {
     else lines.push('')
   },
   'a new macro': insert((random) => `#define NEW_${word(random)} ${random.integer(0, 9)}`),
+  'a macro that is undefined': insert((random) => `#undef OLD_${word(random)}`),
+  'a macro within a statement': replace(/(?<=^ +[^#"/]*\w)(?=\(.*;$)/, (random) => `\n#define NEW_${word(random)}\n`),
   'a macro that is its own name': insert((random) => {
     const name = random.pick(['n', 'L', 'size', 'i', 'int', 'p', 'value'])
     return `#define ${name} ${name}`

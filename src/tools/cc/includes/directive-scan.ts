@@ -3,7 +3,7 @@
  * every change to the rules in `scan-*.ts`, `directive-lines.ts`, `header-name.ts` or `text-scanner.ts`. Scans are
  * saved across restarts (`saved-memory.ts`), and those of another version are discarded.
  */
-export const SCAN_RULES_VERSION = 16
+export const SCAN_RULES_VERSION = 17
 
 /** Where the search for a name begins. */
 export type SearchStart =

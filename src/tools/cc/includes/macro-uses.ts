@@ -80,6 +80,7 @@ function mentionsIn(text: string, name: string): Mentions {
 
 /** Returns the identifiers that are substrings of `name`. The pattern quickly skips those with other letters. */
 function piecesIn(text: string, name: string): readonly string[] {
+  if (name.length < 2) return []
   const letters = [...new Set(name)]
     .map((letter) => `\\x${letter.charCodeAt(0).toString(16).padStart(2, '0')}`)
     .join('')

@@ -27,18 +27,37 @@ export function scanFirstPieces(scanner: TextScanner): void {
 
 /** Whether the pieces in these files and values of `-D` add up to an operator that tests for a file. */
 export function mayPasteProbe(table: PathTable, texts: readonly FileEntry[], defines: readonly string[]): boolean {
-  const pieces = new Set(piecesIn(defines.join('\n')))
-  for (const text of texts) for (const piece of table.fact(text, PIECES) ?? OPERATORS) pieces.add(piece)
-  return OPERATORS.some((name) => isMadeOf(name, pieces, SINGLE_LETTERS_MAX))
+  const given = piecesIn(defines.join('\n'))
+  const found = texts.map((text) => table.fact(text, PIECES) ?? { all: OPERATORS, ofDirectives: [] })
+  const addUp = (kind: keyof Pieces, letters: number) => {
+    const pieces = new Set([...given, ...found.flatMap((each) => each[kind])])
+    return OPERATORS.some((name) => isMadeOf(name, pieces, letters))
+  }
+  return addUp('all', SINGLE_LETTERS_MAX) || addUp('ofDirectives', Number.POSITIVE_INFINITY)
 }
 
-/** Any large source has variables for every letter. `scanCondition` still sees what a name made of those tests for. */
+/** Any large source has variables for every letter. Outside directives, `scanCondition` has to see what they test for. */
 const SINGLE_LETTERS_MAX = 3
 
-const PIECES: Fact<readonly string[]> = {
-  of: (bytes) => [...new Set(readingsWithoutComments(bytes).flatMap(piecesIn))],
+interface Pieces {
+  readonly all: readonly string[]
+  /** Only these can reach a condition. */
+  readonly ofDirectives: readonly string[]
+}
+
+const PIECES: Fact<Pieces> = {
+  of(bytes) {
+    const readings = readingsWithoutComments(bytes)
+    const inDirectives = (text: string) =>
+      [...text.matchAll(DIRECTIVE)].flatMap(([, parameters = '', body = '']) =>
+        piecesIn(body).filter((piece) => !parameters.split(/\W/).includes(piece)),
+      )
+    return { all: [...new Set(readings.flatMap(piecesIn))], ofDirectives: [...new Set(readings.flatMap(inDirectives))] }
+  },
   keptMax: INCLUDE_SCANS_MAX,
 }
+
+const DIRECTIVE = /(?:#|%:)[ \t]*(?:define[ \t]+[\w$]+(\([^)\n]*\))?|(?:el)?if\b)(.*)/g
 
 function piecesIn(text: string): readonly string[] {
   const words = new Set<string>()

@@ -8,6 +8,8 @@ const NAME = /^\.inc(?:bin|lude)[ \t]*(\\?)"([^"\\&\n\r]{1,4096})\1"/i
 const SLICE_LENGTH = 4096 + 64
 /** A directive name that is split across two string literals: `".inc" "bin"`. */
 const CUT = /^\.inc\\?"\s*(?:\\\s*)*["\w/]/i
+/** A literal that ends within the directive's name. In a macro, any other literal may follow it. */
+const BEGUN = /^\.i(?:n(?:c(?:[bl][iud]{0,2})?)?)?"/i
 const CUT_LENGTH = 256
 /** Excludes `#include "list.inc"`, whatever is on the next line. */
 const NAMES_A_FILE = /^[ \t]*(?:#|%:|\?\?=)[ \t]*(?:include|import|embed)/
@@ -33,7 +35,10 @@ export function scanAssembly(scanner: TextScanner, at: number): void {
   }
   const [directive = ''] = DIRECTIVE.exec(text.slice(at, at + 8)) ?? []
   if (directive === '') {
-    if (inString && mayBecomeDirective(before, text.slice(at, at + CUT_LENGTH))) giveUp()
+    const start = text.slice(at, at + CUT_LENGTH)
+    const endsInMacro = () =>
+      BEGUN.test(start) && BETWEEN.test(before ?? '') && typeof purposeAt(scanner, at) !== 'string'
+    if (inString && (mayBecomeDirective(before, start) || endsInMacro())) giveUp()
     return
   }
   const end = at + directive.length

@@ -8,7 +8,7 @@ import { hasUnicodeSpace } from './unicode-spaces.ts'
 
 /** Macros, operators, pragmas and assembler directives that may occur anywhere in a file. One pass finds them all. */
 const NEEDLE =
-  /__has(?:_include|_embed|(?:_[a-z]{0,6})?\s*(?:##|%:%:|[,)]))|\.[iI][nN][cC](?:[bB][iI][nN]|[lL][uU][dD][eE]|["\\&])|\.\\\\|\."[ \t]*#|__(?:DA|TI|FI)|(?:DATE|TIME|STAMP|FILE)__|__builtin_(?:FILE|source)|source_location|__PRETTY_F|_FUNCSIG|__assert|assert(?:_perror)?(?=\s*[(),/])|__func__|_FUNCTION|undef[ \t]+NDEBUG|-Wdate-time|system_header|import[ \t"<:/]|module[ \t;:/]|include_alias\b|pch_preprocess\b|(?:GCC|clang)[ \t]+dependency[ \t]*\\?["<]/g
+  /__has(?:_include|_embed|(?:_[a-z]{0,6})?\s*(?:##|%:%:|[,)]))|\.[iI][nN][cC](?:[bB][iI][nN]|[lL][uU][dD][eE]|["\\&])|\.[iI](?:[nN](?:[cC][bBlL][iIuUdD]{0,2})?)?"|\.\\\\|\."[ \t]*#|__(?:DA|TI|FI)|(?:DATE|TIME|STAMP|FILE)__|__builtin_(?:FILE|source)|source_location|__PRETTY_F|_FUNCSIG|__assert|assert(?:_perror)?(?=\s*[(),/])|__func__|_FUNCTION|undef[ \t]+NDEBUG|-Wdate-time|system_header|import[ \t"<:/]|module[ \t;:/]|include_alias\b|pch_preprocess\b|(?:GCC|clang)[ \t]+dependency[ \t]*\\?["<]/g
 
 type NeedleScanner = (scanner: TextScanner, at: number) => void
 

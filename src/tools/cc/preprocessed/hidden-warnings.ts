@@ -6,7 +6,7 @@ import { LATER_WARNINGS } from './later-warnings.ts'
 import { mayMisleadByIndentation } from './misleading-indentation.ts'
 import { hidesNullabilityWarnings } from './nullability.ts'
 import { mayPackAcrossFiles } from './pragma-pack.ts'
-import { directiveAt, type Region, regionAt } from './source-layout.ts'
+import { directiveAt, hasSplicedWord, type Region, regionAt } from './source-layout.ts'
 
 /**
  * Whether a source might get a warning that neither the preprocessor nor the compile of its text prints, so that
@@ -20,7 +20,7 @@ export function hidesWarnings(
 ): boolean {
   const { family, args } = invocation
   if (args.includes('-w')) return false
-  if (enablesEarlyWarning(text, regions)) return true
+  if (enablesEarlyWarning(text, regions) || hasSplicedWord(text, regions)) return true
   if (FAMILIES[family].preprocessed.method === 'directives-only')
     return mayMisleadByIndentation(text, regions, args, read)
   return (

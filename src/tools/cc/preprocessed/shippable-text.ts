@@ -2,7 +2,7 @@ import type { LocalReason } from '../../../action/local-reason.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { majorVersion } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
-import { hasPreprocessedSource } from '../calls/source-language.ts'
+import { hasPreprocessedSource, LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import { hiddenFromText } from './hidden-from-text.ts'
 import { hidesWarnings } from './hidden-warnings.ts'
@@ -56,7 +56,8 @@ export function shippableText(
     const directive = unfitDirective(source, regions)
     if (directive !== undefined) return local(directive.includes('embed') ? 'extra-input' : 'text-unfit')
     const mayDiffer =
-      hasOwnLineMarker(source, regions) || (llvmMajor < LLVM_KEEPS_FIRST_NAMES && mayRenameHeader(source))
+      hasOwnLineMarker(source, regions) ||
+      (llvmMajor < LLVM_KEEPS_FIRST_NAMES && mayRenameHeader(source, LANGUAGES[invocation.language]))
     return mayDiffer ? local('text-unfit') : { kind: 'text', bytes: output }
   }
   if (majorVersion({ version }) < GCC_MINDS_RAW_STRINGS && isMisread(source)) return local('text-unfit')

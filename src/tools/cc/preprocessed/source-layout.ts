@@ -97,6 +97,19 @@ export function fileOf({ marker }: Region): string {
   return preprocessedFiles(Buffer.from(`${marker}\n`, 'latin1'))[0] ?? ''
 }
 
+/** Whether a line splice divides a word where the compiler warns. The rules for warnings would take it for two. */
+export function hasSplicedWord(text: string, regions: readonly Region[]): boolean {
+  let token: Token = { text: '', at: 0 }
+  for (const { index } of text.matchAll(/\\\r?\n(?<=\w\\\r?\n)[\w\\]/g)) {
+    const region = regionAt(regions, index)
+    if (!region?.isWarnedOf) continue
+    if (token.at < region.start) token = { text: '', at: region.start }
+    while (token.at + token.text.length < index) token = lexemeAfter(text, token)
+    if (token.at + token.text.length === index) return true
+  }
+  return false
+}
+
 /** Whether a word is a token, and not part of a comment or a string. This reads all from `start` on. */
 export function isCode(text: string, start: number, word: Token): boolean {
   let token: Token = { text: '', at: start }

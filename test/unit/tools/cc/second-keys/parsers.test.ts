@@ -93,10 +93,17 @@ test('whatever its line markers say, a preprocessed text has no digest or one th
     '1 "/p//"',
   ]
   const pieces = [...markers.map((marker) => `# ${marker}\n`), 'W\n', 'W\n', '\n', '#define a 1\n', '#pragma x\n']
-  const rules = { countsGaps: true, lacksLineComments: false }
+  const rules = { countsGaps: true, countsWholeFiles: false, lacksLineComments: false }
   const find = (name: string) => (name === 'a.c' ? 0 : undefined)
   const digestOf = (text: string) =>
-    textDigest({ text: `# 1 "a.c"\n${text}`, sources: sourcesOf('a;\nb;\nc;\n'), find, rename: (path) => path, rules })
+    textDigest({
+      text: `# 1 "a.c"\n${text}`,
+      sources: sourcesOf('a;\nb;\nc;\n'),
+      find,
+      rename: (path) => path,
+      rules,
+      declaresBuiltinsLate: true,
+    })
   let read = 0
   for (const text of randomTexts(pieces)) {
     const digest = digestOf(text)?.digest
