@@ -1,4 +1,4 @@
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isStats } from '../../src/status/job-listing.ts'
@@ -9,9 +9,9 @@ import { askNode, flushCalls } from '../../test/lab/nodes.ts'
 import { ccache } from '../contenders/ccache.ts'
 import { hybridgrid } from '../contenders/hybridgrid.ts'
 import type { Run, Table } from '../results.ts'
-import { inRounds } from '../rounds.ts'
+import { rotated } from '../rounds.ts'
 import type { Suite, SuiteOptions } from '../suite.ts'
-import { buildHistory, type HistoryBuilds, type HistoryBuildsInit } from '../timing/history-builds.ts'
+import { buildHistory, type CallResult, type HistoryBuilds, type HistoryBuildsInit } from '../timing/history-builds.ts'
 import { commentInHeader, HISTORIES, type History } from '../workloads/histories.ts'
 
 const COMMITS = { full: 100, quick: 20 }
@@ -61,31 +61,49 @@ async function* tables({ history, family, flags, folder }: Setup, options: Suite
   options.say(title)
   const count = options.quick ? COMMITS.quick : COMMITS.full
   const init = { history, count, flags, compiler: history.isCxx ? CXX[family] : family, folder: join(folder, 'tree') }
-  const plain = await buildHistory(init, { prefix: [], wrapper: '', env: machineEnvironment() })
-  const differing = ({ results }: HistoryBuilds, ...parts: readonly ('object' | 'rest')[]) =>
-    [...plain.results].flatMap(([name, right]) =>
-      parts.some((part) => results.get(name)?.[part] !== right[part]) ? name : [],
-    )
-  const entrant = (name: string, build: typeof withCcache) => ({
-    name,
-    async measure() {
-      const builds = await build(init, mkdtempSync(join(folder, 'state-')))
-      const isOurs = name === hybridgrid.name
-      const wrong = isOurs ? differing(builds, 'object', 'rest') : differing(builds, 'object')
+  const [ours, theirs] = [[] as HistoryBuilds[], [] as HistoryBuilds[]]
+  const state = () => mkdtempSync(join(folder, 'state-'))
+  const turns = [
+    async () => ours.push(await withHybridgrid(init, state())),
+    async () => theirs.push(await withCcache(init, state())),
+  ]
+  for (let round = 0; round < options.rounds; round += 1) for (const turn of rotated(turns, round)) await turn()
+  const plain = await plainResults(init, [...theirs, ...ours])
+
+  const measured = (contender: string, all: readonly HistoryBuilds[]) => {
+    const isOurs = all === ours
+    const runs = all.map(({ results, compiles, seconds }) => {
+      const isRight = (name: string, { object, rest }: CallResult) =>
+        results.get(name)?.object === object && (!isOurs || results.get(name)?.rest === rest)
+      const wrong = [...plain].flatMap(([name, right]) => (isRight(name, right) ? [] : name))
       const fault = isOurs && wrong.length > 0 ? `${wrong.length} results differ, first in version ${wrong[0]}` : null
       options.say(
-        `  ${name}: ${builds.compiles} compiles of ${plain.compiles}, ${wrong.length} wrong, ${builds.seconds.toFixed(1)} s`,
+        `  ${contender}: ${compiles} compiles of ${plain.size}, ${wrong.length} wrong, ${seconds.toFixed(1)} s`,
       )
-      return { compiles: runOf(builds.compiles + wrong.length, fault), seconds: runOf(builds.seconds, fault) }
-    },
-  })
-  const entrants = [entrant(hybridgrid.name, withHybridgrid), entrant(ccache.name, withCcache)]
-  const { compiles, seconds } = await inRounds(options.rounds, ['compiles', 'seconds'], entrants)
-  const floor = { contender: 'the floor', runs: [runOf(plain.newObjects, null)], missing: null }
-  options.say(`  the floor: ${plain.newObjects}`)
-  if (plain.newObjects > 0)
-    yield { title: `${title} (compiles)`, unit: 'compiles', rows: [...compiles, floor], notes: [] }
-  yield { title: `${title} (time)`, unit: 's', rows: seconds, notes: [] }
+      return { compiles: runOf(compiles + wrong.length, fault), seconds: runOf(seconds, fault) }
+    })
+    return (metric: 'compiles' | 'seconds') => ({ contender, runs: runs.map((run) => run[metric]), missing: null })
+  }
+  const rows = [measured(hybridgrid.name, ours), measured(ccache.name, theirs)]
+  const objects = new Set(plain.values().map(({ object }) => object))
+  const newObjects = objects.difference(theirs[0]?.firstObjects ?? new Set()).size
+  const floor = { contender: 'the floor', runs: [runOf(newObjects, null)], missing: null }
+  options.say(`  the floor: ${newObjects}`)
+  const compiles = [...rows.map((row) => row('compiles')), floor]
+  if (newObjects > 0) yield { title: `${title} (compiles)`, unit: 'compiles', rows: compiles, notes: [] }
+  yield { title: `${title} (time)`, unit: 's', rows: rows.map((row) => row('seconds')), notes: [] }
+}
+
+/** The compiler's own result for each call. A miss of ccache has that already, and the other calls are compiled here. */
+async function plainResults(
+  init: HistoryBuildsInit,
+  all: readonly HistoryBuilds[],
+): Promise<ReadonlyMap<string, CallResult>> {
+  const calls = all.flatMap(({ results }) => [...results])
+  const known = new Map(calls.filter(([, { isPlain }]) => isPlain))
+  const only = new Set(calls.map(([name]) => name)).difference(known)
+  const { results } = await buildHistory(init, { prefix: [], wrapper: '', env: machineEnvironment(), only })
+  return new Map([...known, ...results])
 }
 
 function runOf(value: number, fault: string | null): Run {
@@ -107,11 +125,17 @@ async function withHybridgrid(init: HistoryBuildsInit, state: string): Promise<H
 }
 
 function withCcache(init: HistoryBuildsInit, state: string): Promise<HistoryBuilds> {
-  const env = { ...machineEnvironment(), CCACHE_DIR: state }
+  const log = join(state, 'calls.log')
+  const env = { ...machineEnvironment(), CCACHE_DIR: state, CCACHE_STATSLOG: log }
+  const compiledPlainly = () => {
+    const calls = readFileSync(log, { encoding: 'utf8', flag: 'a+' }).split(/^# /m)
+    writeFileSync(log, '')
+    return new Set(calls.flatMap((call) => (/^cache_miss$/m.test(call) ? call.split('\n', 1) : [])))
+  }
   const compiles = async () => {
     const stats = await mustRun(['ccache', '--print-stats'], { env })
     const counts = stats.matchAll(/^(?:cache_miss|compile_failed|preprocessor_error)\t(\d+)$/gm)
     return counts.reduce((sum, [, count]) => sum + Number(count), 0)
   }
-  return buildHistory(init, { prefix: [], wrapper: 'ccache', env, compiles })
+  return buildHistory(init, { prefix: [], wrapper: 'ccache', env, compiles, compiledPlainly })
 }

@@ -128,7 +128,7 @@ describe('the scanner state saved across restarts', () => {
 /** Fails if scan results change without a new version, since nodes would keep using outdated scans. */
 test('the version of the scanner goes with what it finds', () => {
   const found = TEXTS.map((text) => scanToRow(scanDirectives(Buffer.from(text))))
-  assert.deepEqual([SCAN_RULES_VERSION, sha256(JSON.stringify(found)).slice(0, 16)], [16, '787c83352b27031c'])
+  assert.deepEqual([SCAN_RULES_VERSION, sha256(JSON.stringify(found)).slice(0, 16)], [17, '787c83352b27031c'])
 })
 
 function encoded(found: { files: ReadonlyMap<string, SavedFile> }): Buffer {
