@@ -86,6 +86,12 @@ const NATIVE: readonly NativeProgram[] = [
     without: 'the steps of CUDA compiles then run locally',
   },
   {
+    name: 'pause.so',
+    kind: 'library',
+    sources: (platform) => (platform === 'linux' ? ['src/tools/cc/incremental/pause.c'] : []),
+    without: '--incremental then has no effect',
+  },
+  {
     name: 'with-terminal',
     kind: 'program',
     sources: (platform) => (platform === 'linux' ? ['src/tools/nvcc/with-terminal.c'] : []),

@@ -8,6 +8,7 @@ import { cudaSuite } from './cuda.ts'
 import { DESK_SUITES } from './desk.ts'
 import { FIRST_HITS_SUITES } from './first-hits.ts'
 import { historiesSuite } from './histories.ts'
+import { incrementalSuite } from './incremental.ts'
 import { kernelSuite } from './kernel.ts'
 import { cmakeSuite, largerCmakeSuite, redisSuite, serialSuite } from './main-suites.ts'
 import { memory } from './memory.ts'
@@ -30,6 +31,7 @@ export const OTHER_SUITES: readonly Suite[] = [
   sending,
   warmRebuild,
   historiesSuite,
+  incrementalSuite,
   noPeers,
   buildStartSuite,
   memory,

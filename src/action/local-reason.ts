@@ -202,6 +202,11 @@ export const COMMON_REASONS = {
     remedy: 'Fix the warnings. Some cannot be reproduced remotely, such as translated messages or very long lines.',
     isExpected: true,
   },
+  resumed: {
+    why: 'a paused compiler had parsed its headers already',
+    brief: 'incremental',
+    remedy: 'No action needed.',
+  },
   overdue: {
     why: 'another machine took far longer than expected, and the local compile finished first',
     brief: 'other machine too slow',

@@ -298,6 +298,7 @@ function record(
     askedAt: startedAt,
     ranAt: at === 'here' ? atSince : undefined,
     toolchains: action && [action.command, ...(action.alternatives ?? [])].map(({ toolchain }) => toolchain),
+    suitsIncremental: planned.suitsIncremental,
     isScripted: !isTypedByUser(call) && options.peer === undefined,
   })
   const details = isPrivate ? {} : { subject, miss, command }

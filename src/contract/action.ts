@@ -136,6 +136,7 @@ export interface ToolSteps {
   /** Undefined if a right result may differ from the local compiler's, so that results cannot be compared. */
   readonly comparison?: Comparison | undefined
   readonly runLocally?: RunLocally | undefined
+  readonly incremental?: IncrementalPlan | undefined
   /** How to run it without a launcher, if `comparison` does not tell. Returns undefined for a prefix that will not do. */
   readonly redirectedTo?: ((prefix: string, inputList?: string) => Redirected | undefined) | undefined
   /** Called when inputs of the job go to a peer. */
@@ -152,6 +153,20 @@ export interface ToolSteps {
     produced: Pick<Produced, 'result' | 'exitCode'>,
     note?: string,
   ): Promise<boolean>
+}
+
+/** For `--incremental`: a compiler may have been paused after the part of the source that is not being edited. */
+export interface IncrementalPlan {
+  /** Called when the job has to run, with the reason of its miss if that is known. It may prepare for the next edit. */
+  missed(reason: MissReason | undefined): void
+  readonly paused?:
+    | {
+        /** The CPU time that it has spent already. */
+        readonly savedMs: number
+        /** Undefined if the job has to run in the usual way after all. */
+        resume(signal: AbortSignal): Promise<Produced | undefined>
+      }
+    | undefined
 }
 
 export interface RemotePlan {

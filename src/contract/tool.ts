@@ -34,6 +34,8 @@ export interface Described {
   readonly isLink?: boolean
   /** Whether it links with clang's full LTO. */
   readonly hasSerialLto?: boolean
+  /** Whether `--incremental`, which it does not use, could shorten it after an edit. */
+  readonly suitsIncremental?: boolean
   /** Why its inputs could not be listed without running a preprocessor, as one of its tool's codes. */
   readonly noTree?: ReasonWithCause | undefined
   /** Why it has no cache key. */

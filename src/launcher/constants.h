@@ -102,7 +102,7 @@
 #define TIMESTAMP_GRANULE_MS 2000
 #endif
 #define ARCHITECTURES {"aarch64", "alpha", "amd64", "arc", "arm", "avr", "bpf", "csky", "hexagon", "hppa", "i386", "i486", "i586", "i686", "ia64", "loongarch", "m68k", "microblaze", "mips", "msp430", "nios2", "or1k", "powerpc", "ppc", "riscv", "s390", "s390x", "sh", "sparc", "thumb", "wasm", "x86_64", "xtensa", NULL}
-#define BUILD_VARIABLES {"HG_REMOTE", "HG_MARKED_BUILD", "HG_MESH_KEY", "HG_PEER", "HG_CACHE_REMOTE_MODE", "HG_HOME", "HG_SOCKET_DIR", "HG_BUILD", "HG_NODE_STARTED", "HG_LAUNCHER_ACTIVE", "HG_CACHE", "HG_VERIFY", "HG_FALLBACK", "HG_COMPATIBLE", "HG_DEBUG_INFO", "HG_ALL_CORES", "HG_IGNORE_TRACER", "HG_VERBOSE", "HG_QUIET", NULL}
+#define BUILD_VARIABLES {"HG_REMOTE", "HG_MARKED_BUILD", "HG_MESH_KEY", "HG_PEER", "HG_CACHE_REMOTE_MODE", "HG_HOME", "HG_SOCKET_DIR", "HG_BUILD", "HG_NODE_STARTED", "HG_LAUNCHER_ACTIVE", "HG_CACHE", "HG_VERIFY", "HG_FALLBACK", "HG_COMPATIBLE", "HG_DEBUG_INFO", "HG_ALL_CORES", "HG_INCREMENTAL", "HG_IGNORE_TRACER", "HG_VERBOSE", "HG_QUIET", NULL}
 #define RESTORED_VARIABLE "HG_VARIABLES_RESTORED"
 #define MARKER_NAME ".hybridgrid-local-only"
 #define LIVE_FILE_SYSTEMS {3393526350, 2435016766, 61791, 61267, 4076150800, 827541066, 2240043254, 16914836, 1481003842, 801189825}
@@ -114,7 +114,7 @@
 #define WRAPPED_BUILD_TOOL_NAMES {"make", "gmake", "ninja", "meson", "cargo", "rustup", NULL}
 #define COMMAND_STARTER_NAMES {"make", "gmake", "remake", "ninja", "ninja-build", "samu", NULL}
 #define DRIVER_MARKERS {"executing gcc version", "Clang Integrated Assembler", NULL}
-#define LAUNCHER_OPTIONS {{"--no-remote", "HG_REMOTE", "off"}, {"--no-cache", "HG_CACHE", "off"}, {"--recache", "HG_CACHE", "replace"}, {"--cache-commands", "HG_CACHE_COMMANDS", "on"}, {"--shared-debug-info", "HG_DEBUG_INFO", "shared"}, {"--compatible", "HG_COMPATIBLE", "on"}, {"--no-fallback", "HG_FALLBACK", "off"}, {"--quiet", "HG_QUIET", "1"}, {"-q", "HG_QUIET", "1"}, {"-v", "HG_VERBOSE", "1"}, {"--verbose", "HG_VERBOSE", "1"}}
+#define LAUNCHER_OPTIONS {{"--no-remote", "HG_REMOTE", "off"}, {"--no-cache", "HG_CACHE", "off"}, {"--recache", "HG_CACHE", "replace"}, {"--cache-commands", "HG_CACHE_COMMANDS", "on"}, {"--shared-debug-info", "HG_DEBUG_INFO", "shared"}, {"--compatible", "HG_COMPATIBLE", "on"}, {"--no-fallback", "HG_FALLBACK", "off"}, {"--incremental", "HG_INCREMENTAL", "on"}, {"--quiet", "HG_QUIET", "1"}, {"-q", "HG_QUIET", "1"}, {"-v", "HG_VERBOSE", "1"}, {"--verbose", "HG_VERBOSE", "1"}}
 enum launcher_frame { HELLO = 1, QUERY = 2, EXITED = 3, OUTPUT = 4, FAILED = 5, BUILD = 6, GAVE_UP = 7, STATS = 8 };
 enum agent_frame { RUN = 65, EXEC = 66, WRITE = 67, DATA = 68, COMMIT = 69, TEMPORARY = 70, PRINT = 71, EXIT = 72, KILL = 73, KEEPALIVE = 74, ANSWER = 75, COPY = 76, COMPARE = 77, SHOW = 78, FLUSH = 79, STAT = 80 };
 enum part_state { PART_UNCHECKED = 0, PART_PENDING = 1, PART_READY = 2 };

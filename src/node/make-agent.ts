@@ -121,7 +121,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const client = clientComponents(basics, parts)
   const tools = createClients(client)
   const planning = { ...client, toolFor: tools.toolFor, treeRefused: tools.treeRefused }
-  const { runInBackground, loadInterest, freeCores } = parts
+  const { loadInterest, freeCores } = parts
   const onBattery = batteryWatch({ clock, processes: toolchainProcesses })
   const hasIdleCore = () => freeCores() > parts.own.worker.running && !onBattery()
   const verification = startVerification(basics, { ...parts, hasIdleCore }, planning)
@@ -130,7 +130,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     parts.elsewhere.alive().length === 0 && hasIdleCore() && parts.shared.quiet.calls < parts.cores
   const savesPower = () => !basics.settings.workOnBattery && onBattery()
   const idleKeys = basics.settings.idlePreprocessing
-    ? new IdleKeys({ ...planning, runInBackground, hasSpareCore, savesPower })
+    ? new IdleKeys({ ...planning, hasSpareCore, savesPower })
     : undefined
   stops.add(() => idleKeys?.stop())
   const components = { ...planning, checks: verification, idleKeys }
@@ -294,6 +294,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     temporaryFolder: temporaryFolder(stateDirectory),
     temporaryFile: (extension: string) => join(privateTemporary(), `hg-${random.hex(8)}${extension}`),
     runInNode: parts.runInNode,
+    runInBackground: parts.runInBackground,
     treeFiles: files,
     folderEvents: startFolderEvents(basics, parts),
     innerCalls: new InnerCalls({ random, privacy: parts.privacy }),

@@ -94,7 +94,12 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
     built: () => watchFolders(),
   })
   const inPlace = own.takesTrees ? undefined : own
-  const compileAhead = createCompileAhead({ ...client, inPlace, realPath: systemMarkerFiles.realPath })
+  const compileAhead = createCompileAhead({
+    ...client,
+    inPlace,
+    usesOwnCores: settings.ahead === 'all',
+    realPath: systemMarkerFiles.realPath,
+  })
   const compile: typeof compileAhead = (...compile) => loadInterest.during(() => compileAhead(...compile))
   const builds = new BuildsUnderWay({ clock, quiet })
   const news = new AheadNews({ clock })

@@ -37,6 +37,8 @@ export const isJobStatus = fields({
   noEffect: added(text),
   /** Set if it began before the build asked for it. */
   startedEarly: added(flag),
+  /** Set if it continued in a paused compiler. */
+  incremental: added(flag),
   reason: nullable(text),
   /** The option or the environment variable behind `reason`. */
   cause: added(text),
@@ -65,6 +67,8 @@ const hasOutlook = fields({
   /** Set if it used a directory that the next build will not have. */
   isTemporary: added(flag),
   sharing: added(isSharingAdvice),
+  /** Set if it followed an edit that `--incremental` could have compiled sooner. */
+  suitsIncremental: added(flag),
 })
 
 /** A file's last job, as `hg why` describes it. */
@@ -147,6 +151,7 @@ export function jobStatus({
     ...(place.at === 'cache' && place.onSave && { onSave: true }),
     ...(place.at === 'cache' && place.noEffect && { noEffect: missText(place.noEffect) }),
     ...(phases.callMs !== undefined && { startedEarly: true }),
+    ...(place.at === 'local' && place.reason === 'resumed' && { incremental: true }),
     reason: place.at === 'local' ? place.reason : null,
     ...(place.at === 'local' && place.cause !== undefined && causeFields(place.cause)),
     miss: miss === undefined ? null : missText(miss),

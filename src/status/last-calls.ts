@@ -15,14 +15,14 @@ export interface LastCallsComponents {
   readonly cache: Pick<CompileCache, 'has'>
 }
 
-type RecentMiss = Pick<CalledWith, 'result' | 'cwd' | 'output'> & { readonly miss: MissReason }
+type RecentMiss = Pick<CalledWith, 'result' | 'cwd' | 'output' | 'suitsIncremental'> & { readonly miss: MissReason }
 
 /** Answers `hg why`: a file's last job in the history and, for a recent miss, what the cache holds now. */
 export function lastCalls({ jobs, history, cache }: LastCallsComponents): (name: string) => Promise<LastCall | null> {
   const misses = lruCache<string, RecentMiss>(ACTIONS_KNOWN_MAX)
-  jobs.subscribe((record, { result, cwd, output }) => {
+  jobs.subscribe((record, { result, cwd, output, suitsIncremental }) => {
     const { miss } = record
-    if (miss !== undefined) misses.set(nameOf(record), { result, cwd, output, miss })
+    if (miss !== undefined) misses.set(nameOf(record), { result, cwd, output, miss, suitsIncremental })
   })
   return async (name) => {
     const ended = history.lastOf(name)
@@ -36,13 +36,14 @@ export function lastCalls({ jobs, history, cache }: LastCallsComponents): (name:
   }
 }
 
-function outlookOf({ miss, cwd, output = '' }: RecentMiss): Pick<LastCall, 'sharing' | 'change' | 'isTemporary'> {
+function outlookOf({ miss, cwd, output = '', suitsIncremental }: RecentMiss): Partial<LastCall> {
   const sharing = 'advice' in miss && miss.advice ? currentAdvice(miss.advice) : undefined
   const isTemporary = sharing?.isTemporary || !existsSync(cwd) || !existsSync(dirname(resolve(cwd, output)))
   return {
     ...(sharing && { sharing }),
     ...('change' in miss && { change: miss.change }),
     ...(isTemporary && { isTemporary }),
+    ...(suitsIncremental && miss.code === 'source-changed' && { suitsIncremental }),
   }
 }
 

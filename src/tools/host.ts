@@ -5,6 +5,7 @@ import type { Random } from '../base/random.ts'
 import type { Cache } from '../cache/cache.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import type { BlobStore } from '../cache/store/blob-store.ts'
+import type { QuietTimes } from '../cache/store/quiet-times.ts'
 import type { ToolComponents } from '../execution/planning/components.ts'
 import type { ServingComponents } from '../execution/serving/components.ts'
 import type { NodeState } from '../inputs/node-state.ts'
@@ -41,6 +42,8 @@ export interface ClientHost extends Host, ToolComponents, Pick<ServingComponents
   readonly settings: {
     readonly cacheSize: number
     readonly compatible: boolean
+    readonly incremental: boolean
+    readonly incrementalMemory: number
     readonly sharedDebugInfo: boolean
     readonly safeOptions: readonly string[]
   }
@@ -55,7 +58,9 @@ export interface ClientHost extends Host, ToolComponents, Pick<ServingComponents
   readonly usableMemoryBytes: () => number
   /** How many slots this node is set to offer. */
   readonly ownSlots: () => number
-  readonly quiet: { readonly isQuiet: boolean }
+  readonly quiet: Pick<QuietTimes, 'isQuiet' | 'wait'>
+  /** Like `runInNode`, at the lowest priority. */
+  readonly runInBackground: ToolComponents['runInNode']
   /** The peers that run on other machines. */
   readonly elsewhere: Pick<PeerTable, 'schedulable' | 'subscribe'>
   readonly announcementOf: (peer: PeerId) => Announcement | undefined

@@ -12,6 +12,7 @@ const LINUX_PROGRAMS: readonly string[] = [
   'observe.so',
   'run-command',
   'cuda-steps.so',
+  'pause.so',
   'with-terminal',
 ]
 

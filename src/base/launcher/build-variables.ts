@@ -22,6 +22,7 @@ export const BUILD_VARIABLES: readonly string[] = [
     'HG_COMPATIBLE',
     'HG_DEBUG_INFO',
     'HG_ALL_CORES',
+    'HG_INCREMENTAL',
     'HG_IGNORE_TRACER',
     'HG_VERBOSE',
     'HG_QUIET',

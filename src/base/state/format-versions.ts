@@ -25,6 +25,7 @@ export const FORMAT_VERSIONS = {
   'compatible.cbor': 2,
   'distrusted-peers.cbor': 1,
   'groups.cbor': 1,
+  'incremental.cbor': 1,
   'known-builds.cbor': 1,
   'notices.cbor': 1,
   'peer-names.cbor': 1,

@@ -9,6 +9,7 @@ import { isUnreachedList } from '../../status/unreached.ts'
 import { type BuildChecks, isBuildChecks } from '../../status/verification.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { compatibleLines } from '../cc/compatible-lines.ts'
+import { incrementalLines } from '../cc/incremental-lines.ts'
 import { seenLibraryLine } from '../cc/preloaded-library.ts'
 import { thinLtoLines } from '../cc/thin-lto-hint.ts'
 import { faultyNotice } from '../faulty-notice.ts'
@@ -123,6 +124,7 @@ export async function printSummary(
     counts === undefined ? shipping : [...shipping, ...(await compatibleLines(ask, build, counts, shipping))]
   for (const line of [...hints, ...(await thinLtoLines(ask, counts ?? {}, ms))]) report(line)
   for (const line of await allCoresLines(ask, counts ?? {})) report(line)
+  for (const line of counts?.compiles ? await incrementalLines(ask) : []) report(line)
   for (const line of counts === undefined ? [] : await checkResults(ask, build)) report(line)
   return counts
 }

@@ -92,6 +92,13 @@ export const OPTIONS: readonly BuildOption[] = [
     help: "Start the build's next compiles on [this machine's idle cores](look-ahead.md#on-one-machine). It speeds up serial builds, such as those of pip and R, and needs no other machine.",
   },
   {
+    names: ['--incremental'],
+    inLauncher: true,
+    variable: 'HG_INCREMENTAL',
+    value: 'on',
+    help: 'Compile an edited source [without parsing its headers again](incremental.md). It works only with clang on Linux.',
+  },
+  {
     names: ['--strict-jobs'],
     variable: 'HG_LEND_JOBS',
     value: 'off',

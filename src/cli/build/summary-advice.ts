@@ -9,6 +9,7 @@ export const SUMMARY_ADVICE = {
   'cargo-variable': (variable: string) => `unset ${variable} to use it`,
   'share-cache': '`hg cache share` shows how to reuse such results',
   'all-cores': '`hgbuild --all-cores` would start the next ones on the idle cores',
+  incremental: '`hgbuild --incremental` would compile further edits without parsing the headers again',
   'thin-lto':
     'compiling and linking with `-flto=thin` would use all cores, though the program’s size and speed may change',
   'see-peers': '`hg peers` shows why',

@@ -10,11 +10,15 @@ import type { SentGuess } from '../../execution/privacy/source-records.ts'
 import { isBuildStatus } from '../../status/history/builds.ts'
 import { isLastCall, type LastCall } from '../../status/job-listing.ts'
 import { describeMiss, REMOTE_EXPLANATION, reasonsOfJob } from '../../status/reasons.ts'
+import { SUMMARY_ADVICE } from '../build/summary-advice.ts'
 import { type Command, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { dayAndTime, elapsed } from '../terminal/wording.ts'
 import { whyBuild } from './why-build.ts'
+
+/** Nobody waits for an edit that compiles sooner. */
+const SLOW_EDIT_MS = 500
 
 const isSentGuess = fields<SentGuess>({ peer: text, at: number })
 
@@ -116,6 +120,9 @@ export function whyText(job: LastCall, now: number, paint: Paint = PLAIN): strin
     ...explained('Why not from the cache:', missed),
     ...unlisted,
     ...explained('Why not shared between directories:', sharing && qualified(sharing, job)),
+    ...(job.suitsIncremental && (phases['totalMs'] ?? 0) >= SLOW_EDIT_MS
+      ? [`${paint.strong('To shorten it:')} ${SUMMARY_ADVICE['incremental']}.`]
+      : []),
   ]
   return `${lines.join('\n')}\n${compiler}`
 }

@@ -77,6 +77,8 @@ export interface CallOptions {
   readonly compatible?: boolean | undefined
   /** Whether its build's guesses may use this machine's idle cores. */
   readonly allCores?: boolean | undefined
+  /** Whether edits may continue in a paused compiler. Undefined leaves that to the node's setting. */
+  readonly incremental?: boolean | undefined
   /** The only peer that may compile it: `hg selftest` tries each in turn. */
   readonly peer: PeerId | undefined
   /** Whether to print where it was compiled. */
@@ -95,6 +97,7 @@ export function callOf(hello: LauncherHello, began: Moment, launcher?: LauncherC
     verify: parseSwitch(env.get('HG_VERIFY')) === true,
     compatible: parseSwitch(env.get('HG_COMPATIBLE')),
     allCores: parseSwitch(env.get('HG_ALL_CORES')),
+    incremental: parseSwitch(env.get('HG_INCREMENTAL')),
     peer: (env.get('HG_PEER') || undefined) as PeerId | undefined,
     announces: hello.announcesPlace && env.get('HG_QUIET') === undefined,
   }

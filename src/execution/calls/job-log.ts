@@ -110,6 +110,8 @@ export interface CalledWith {
   readonly toolchains?: readonly string[] | undefined
   /** Whether a build tool made it, rather than a user or a self-test. */
   readonly isScripted?: boolean
+  /** Whether `--incremental` could shorten it after an edit. */
+  readonly suitsIncremental?: boolean | undefined
   /** Its estimated CPU time. */
   readonly costMs: number
   /** Whether other machines must not learn of the call. */

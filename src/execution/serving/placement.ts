@@ -26,6 +26,7 @@ export function placementOf(
     costMs,
     memoryBytes: memory.estimate(action.size),
     build: call.options.build,
+    ...(steps.incremental?.paused && { savedLocallyMs: steps.incremental.paused.savedMs }),
     ...(call.localLimit && { localRoom: call.localLimit.room }),
     ...(policy.where === 'remote'
       ? { remoteOnly: true, waitsForRoom: policy.priority === 'build' }

@@ -6,6 +6,7 @@ import { explainMiss } from './explain-miss.ts'
 import { destinationsOf, type JobDestinations } from './job-destinations.ts'
 import { lookUp } from './look-up.ts'
 import type { Placing } from './placement.ts'
+import { resumeLocally } from './resume-locally.ts'
 import { runLocally, runUncaptured } from './run-locally.ts'
 import { runOnPeers } from './run-on-peers.ts'
 import type { Search } from './search.ts'
@@ -47,6 +48,7 @@ export async function serve(components: ServeComponents, job: CallJob, signal: A
     // Get a result: from a guess, the cache, a peer or the local compiler.
     const run = await guesses?.join(signal)
     search = await lookUp(components, job, { to, among: guesses?.among, isLookedUp: run?.isLookedUp }, signal)
+    if (search.hit === undefined) job.steps.incremental?.missed(search.explanation?.reason)
     const running = search.hit ?? runOnPeers(components, job, search, run, signal)
     if (search.isMiss && to.whyPrivate === undefined) {
       if (run === undefined) job.steps.onMiss?.()
@@ -54,7 +56,8 @@ export async function serve(components: ServeComponents, job: CallJob, signal: A
     }
     const found = await running
     if (found.kind === 'declined' && needsPeer) return found
-    const made = found.kind === 'declined' ? await runLocally(components, job, search, found, signal) : found
+    const resumed = found.kind === 'declined' ? await resumeLocally(components, job, found, signal) : found
+    const made = resumed.kind === 'declined' ? await runLocally(components, job, search, resumed, signal) : resumed
 
     // Check, verify and deliver it. If it cannot be delivered, the call runs as it is.
     const checked = await checkResult(components, job, search, made)

@@ -132,7 +132,7 @@ export async function store(
   if (lookup === undefined || stored === undefined) return UNPROVEN
   const { key } = lookup
   // The run may have shown more inputs, and other keys.
-  const isPrivate = stored.isPrivate || to.isPrivate || privacy.ofJob(job) !== undefined
+  const isPrivate = stored.isPrivate || produced.result.isPrivate || to.isPrivate || privacy.ofJob(job) !== undefined
   const result = isPrivate ? { ...stored, isPrivate } : stored
   const manifest = alternative ? undefined : own?.manifest?.(result)
   if (!isPrivate && (produced.identity || manifest)) privacy.noteResults([key, manifest?.key ?? []].flat(), job)

@@ -40,6 +40,8 @@ export type CompileAhead = (
 
 export type CompileAheadComponents = EarlyCompileComponents & {
   readonly realPath: (path: string) => string
+  /** Whether this machine may compile on save at all. */
+  readonly usesOwnCores?: boolean
   /** Runs this machine's own share if its worker takes no input trees. */
   readonly inPlace?: OwnCore | undefined
 }
@@ -48,7 +50,7 @@ const NOTHING: AheadEnd = { kind: 'nothing', costMs: 0, again: false }
 
 /** Runs a past compile on a lease with the same tool and steps as a build, so that its result has the same key. Never rejects. */
 export function createCompileAhead(components: CompileAheadComponents): CompileAhead {
-  const { log, realPath, inPlace } = components
+  const { log, realPath, inPlace, usesOwnCores } = components
 
   const compile: CompileAhead = async (pastCompile, lease, signal, onAbandoned) => {
     // A build that asks for the same waits for this compile, so it gets no more time than a build would give a peer.
@@ -63,6 +65,7 @@ export function createCompileAhead(components: CompileAheadComponents): CompileA
       const { key, hit } = search
       if (key === undefined) return NOTHING
       const outcome = await (hit ??
+        (usesOwnCores ? await resumeOnSave(job, signal) : undefined) ??
         (lease.peer === inPlace?.self
           ? compileOnOwnCore(components, job, inPlace, signal)
           : compileOnPeer(components, job, { search, lease, signal, onAbandoned })))
@@ -91,6 +94,15 @@ export function createCompileAhead(components: CompileAheadComponents): CompileA
       lease.release()
     }
   }
+}
+
+/** Continues in a paused compiler. If there is none, the next save may find one. */
+async function resumeOnSave(job: GuessedJob, signal: AbortSignal): Promise<Result | undefined> {
+  const { incremental } = job.steps
+  incremental?.missed(undefined)
+  const produced = await incremental?.paused?.resume(signal)
+  signal.throwIfAborted()
+  return produced && { kind: 'result', place: { at: 'local', reason: 'resumed' }, produced }
 }
 
 interface PeerRequest {

@@ -1,3 +1,4 @@
+import { totalmem } from 'node:os'
 import { CACHE_TRANSFER_MAX_MS } from '../../base/limits/cache-limits.ts'
 import { COMPILE_WALL_MAX_MS, NAME_MAX_LENGTH, OVERDUE_MARGIN_MS, SLOTS_MAX } from '../../base/limits/limits.ts'
 import type { Setting } from './setting.ts'
@@ -14,6 +15,7 @@ import {
   wholeNumber,
 } from './setting-kinds.ts'
 
+const MIB = 1024 ** 2
 const GIB = 1024 ** 3
 const PORT_MAX = 65_535
 /** One day; a longer idle timeout is as good as none. */
@@ -206,6 +208,28 @@ export const SETTINGS = {
     kind: onOff,
     fallback: () => false,
     help: 'Run every build on this machine as if you had typed `hgbuild --compatible`. Such builds also use [other builds of your clang](compatible.md), so their objects may differ from local ones.',
+  }),
+  incremental: setting({
+    flag: 'incremental',
+    usage: '--incremental',
+    shape: 'switch',
+    // Not HG_INCREMENTAL, for the same reason.
+    variable: 'HG_ALWAYS_INCREMENTAL',
+    key: 'incremental',
+    kind: onOff,
+    fallback: () => false,
+    help: 'Run every build on this machine as if you had typed `hgbuild --incremental`. An edited source is then compiled [without parsing its headers again](incremental.md).',
+  }),
+  incrementalMemory: setting({
+    flag: 'incremental-memory',
+    usage: '--incremental-memory SIZE',
+    shape: 'value',
+    variable: 'HG_INCREMENTAL_MEMORY',
+    key: 'incremental-memory',
+    kind: size,
+    fallback: () => Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) / 10 / MIB) * MIB,
+    help: 'How much memory the [paused compilers](incremental.md) of `--incremental` may take together.',
+    defaultText: "a tenth of the machine's memory",
   }),
   safeOptions: setting({
     flag: 'safe-options',

@@ -19,6 +19,8 @@ export interface PlacementJob {
   readonly suits?: ((peer: PeerId) => boolean) | undefined
   /** Its estimated CPU time. */
   readonly costMs: number
+  /** The part of `costMs` that this machine has done already, in a paused compiler. */
+  readonly savedLocallyMs?: number
   /** Its estimated peak memory. */
   readonly memoryBytes: number
   /** The total `costMs` of the work that can be done in its place. The build does not end before that is done. */
@@ -112,7 +114,8 @@ export function place(
   const endMs = (peer: PlacementPeer) =>
     sendMs(peer) + costMs / peer.relativeSpeed + (hasRoom(peer) ? 0 : waitMs(peer) + turnMs)
   const firstMs = Math.min(...candidates.map(endMs))
-  const localMs = costMs / local.relativeSpeed
+  const localMs = Math.max(0, costMs - (job.savedLocallyMs ?? 0)) / local.relativeSpeed
+  if (mayStay && job.savedLocallyMs !== undefined && localMs <= firstMs) return stays('slower')
   if (hasCore && localMs <= firstMs && !candidates.some(hasRoom))
     return stays(candidates.some((peer) => freeSlots(peer) > peer.lent) ? 'memory' : 'busy')
   if (mayStay && job.isCritical) return stays('critical')

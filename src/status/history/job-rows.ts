@@ -28,6 +28,7 @@ export function toJob(row: Row): JobStatus {
     ...(typeof row['compatible'] === 'string' && { compatible: row['compatible'] }),
     ...(row['on_save'] === 1 && { onSave: true }),
     ...(times?.callMs !== undefined && { startedEarly: true }),
+    ...(reason === 'resumed' && { incremental: true }),
     reason: textOrNull(reason),
     ...(at === 'here' && typeof name === 'string' && causeFields(name)),
     miss: at === 'cache' ? null : textOrNull(miss),

@@ -38,6 +38,7 @@ export function ccClient(host: ClientHost): ToolClient {
     answers: [
       ['program-makers', makers],
       ['scanner-mismatches', () => components.scannerChecks.all()],
+      ['incremental-notices', () => components.incremental.notices.take()],
       ['group-probes', (args) => groupProbes(components, args)],
       ['compatible-probes', (args) => listProbes(components.compatible.compilers, args)],
     ],

@@ -9,6 +9,7 @@ import type { DriverQueries } from './compatible/driver-queries.ts'
 import type { QualifiedCompilers } from './compatible/qualified-compilers.ts'
 import type { GroupVerdicts } from './grouped/group-verdicts.ts'
 import type { PreprocessorGroups } from './grouped/preprocessor-groups.ts'
+import type { IncrementalComponents } from './incremental/components.ts'
 import type { PrecompiledHeaders } from './keys/precompiled-headers.ts'
 import type { LinkInputs } from './links/link-inputs.ts'
 import type { LinkResults } from './links/link-results.ts'
@@ -63,6 +64,8 @@ export interface CcComponents extends ToolComponents {
   /** Without it, compiles have no second keys. */
   readonly secondKeyAttempts?: SecondKeyAttempts | undefined
   readonly precompiled: Pick<PrecompiledHeaders, 'store' | 'expect'>
+  /** Without it, `--incremental` is ignored. */
+  readonly incremental?: IncrementalComponents | undefined
   /** Undefined where there is no observer. */
   readonly observing?: CcObserving | undefined
   /** The unknown options for which the user has vouched. */

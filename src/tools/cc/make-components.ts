@@ -16,6 +16,7 @@ import { PreprocessorGroups } from './grouped/preprocessor-groups.ts'
 import { probeGroups } from './grouped/probe.ts'
 import { scansInThreads, startCrawlThread } from './includes/large-scans.ts'
 import { ScanAhead, THREAD_CORES_MIN } from './includes/scan-ahead.ts'
+import { incrementalComponents } from './incremental/components.ts'
 import { PrecompiledHeaders } from './keys/precompiled-headers.ts'
 import { LinkInputs } from './links/link-inputs.ts'
 import { LinkResults } from './links/link-results.ts'
@@ -85,6 +86,7 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
     scannerChecks,
     secondKeyAttempts: new SecondKeyAttempts(host.cores),
     precompiled,
+    incremental: incrementalComponents(host),
     compatible: {
       get byDefault() {
         return settings.compatible

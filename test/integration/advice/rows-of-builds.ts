@@ -30,6 +30,9 @@ const ON_SMALL_WORKER = {
   gain: /\d+ on laptop/,
 }
 
+const editsWith = (hgbuild: string) =>
+  `for _ in 1 2 3; do edit a.cc; ${hgbuild} clang++ -c a.cc; hg cache flush; done; hg why a.cc`
+
 /** Advice in the summary, and in `hg why` for a whole build. They use the last build, so they must not run at once. */
 export const BUILD_ROWS: readonly Row[] = [
   row(
@@ -125,6 +128,12 @@ export const BUILD_ROWS: readonly Row[] = [
     setUp: `program slow/ld 'sleep 0.7; exec /usr/bin/ld "$@"'\n${makefile('all: 1.so 2.so 3.so 4.so', '%.so: a.o ; gcc -Bslow -shared a.o -o $@')}`,
     gain: /1 compile: 1 cached/,
     skip: SLOW || ONE_CORE,
+  }),
+  row('summary/incremental', editsWith('hgbuild'), editsWith('hgbuild --incremental'), {
+    hasOwnNodes: true,
+    setUp: `start desk; slow 1500 slow.h; printf '#include "slow.h"\\n\\nint n;\\n' > a.cc`,
+    gain: /a paused compiler had parsed its headers/,
+    skip: SLOW || programsMissing('clang++'),
   }),
   row(
     'summary/all-cores',

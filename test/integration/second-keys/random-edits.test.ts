@@ -78,16 +78,21 @@ test('after random edits of real sources, every hit equals the plain compile', {
     for (let step = 0; step < EDITS_PER_SEED; step += 1) {
       const file = random.pick([source, random.pick(headers)])
       const before = { added, text: readFileSync(join(project.cwd, file), 'latin1') }
-      const [what, edit] = random.pick(Object.entries(EDITS))
-      const lines = before.text.split('\n')
-      if (random.float() < 0.15) added = random.pick(OPTION_EDITS)(random)
-      else edit(lines, random)
-      const text = lines.join('\n')
+      let [what, text] = ['', before.text]
+      // An edit may find no line that it fits.
+      while (text === before.text && `${added}` === `${before.added}`) {
+        const [name, edit] = random.pick(Object.entries(EDITS))
+        const lines = before.text.split('\n')
+        if (random.float() < 0.15) added = random.pick(OPTION_EDITS)(random)
+        else edit(lines, random)
+        what = name
+        text = lines.join('\n')
+      }
       project.write({ [file]: text })
       const argv = command()
       const job = await project.compare(argv, `seed ${seed}, step ${step}: ${what} in ${file}; ${argv.join(' ')}`)
       edits += 1
-      if (job.noEffect !== undefined && (text !== before.text || added !== before.added)) hits += 1
+      if (job.noEffect !== undefined) hits += 1
       // Errors, warnings and `#line` would leave little to find in the steps that follow.
       if (job.exitCode === 0 && (job.cache !== null || random.float() < 0.3)) continue
       project.write({ [file]: before.text })

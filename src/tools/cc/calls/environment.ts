@@ -37,6 +37,7 @@ const RELEVANT_VARIABLES: readonly string[] = [
   'CXX_MODULE_MAPPER',
   'GCC_URLS',
   'HG_DEBUG_INFO',
+  'HG_INCREMENTAL',
   'HOME',
   'LD_PRELOAD',
   'LIBRARY_PATH',

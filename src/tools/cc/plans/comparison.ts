@@ -89,7 +89,9 @@ export function redirected(
     ...read.flatMap(({ args }) => args),
     ...(timeCheck?.args ?? []),
     ...(dependency?.args.with(ruleAt, rule) ?? []),
-    ...['-x', language, source, '-o', object],
+    // A needless `-x` would silence clang's warning that it compiles a `.c` file as C++.
+    ...(invocation.args.some((arg) => /^-(?:x|-language)/.test(arg)) ? ['-x', language] : []),
+    ...[source, '-o', object],
   ]
   return { args, paths: dependency === undefined ? [object] : [object, rule], variables: timeCheck?.variables ?? [] }
 }

@@ -21,6 +21,7 @@ import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
 import { recordsTerminal } from '../diagnostics/recorded-terminal.ts'
 import { FAMILIES } from '../families/families.ts'
 import { exchangesInterfaces, importsModules } from '../includes/module-inputs.ts'
+import { planIncremental, suitsIncremental } from '../incremental/incremental-compile.ts'
 import { usesTemporaryDirectory } from '../keys/temporary-directories.ts'
 import { prepareLtoCompiler } from '../lto/lto-compilers.ts'
 import { isExact } from '../preprocessed/preprocess.ts'
@@ -80,8 +81,10 @@ export async function planCompile(
   const isUnshared = !components
     .peers()
     .some((peer) => peer.announcement.toolchains.some(({ id }) => id === toolchain.id))
+  const incremental = identity && (await planIncremental(components, call, compile))
   // If a script edits a source right after it, only a second key can still find the result.
-  const checksFirst = isUnshared && isTypedByUser(call) && identity?.secondKeys?.() !== undefined
+  const checksFirst =
+    isUnshared && isTypedByUser(call) && !incremental?.paused && identity?.secondKeys?.() !== undefined
   const policy: Policy = {
     where: 'any',
     priority: 'build',
@@ -106,6 +109,8 @@ export async function planCompile(
     causes: treeCauses(invocation),
     reader,
     caching: compile.check,
+    incremental,
+    suitsIncremental: incremental === undefined && suitsIncremental(components, call, invocation),
     noTree: compile.noTree,
     uncached: compile.uncached,
     comparison: identity && comparisonOf(invocation, toolchain, action.command.outputs, timeCheck),

@@ -56,6 +56,7 @@ export interface PackedTree extends Packed {
   readonly assemblesFiles?: boolean | undefined
   /** One of its files that no worker takes. The tree then serves only as a key. */
   readonly guardedFile?: string
+  readonly embeds?: FitTree['embeds']
   /** What decides whether its directories may move. */
   readonly compileFacts?: DirectoryFacts | undefined
   readonly randomNames?: RandomNames | undefined
@@ -202,6 +203,7 @@ export class TreePacker {
       pathStates: built.pathStates,
       distributable,
       assemblesFiles: built.assemblesFiles,
+      embeds: built.embeds,
     }
   }
 

@@ -18,6 +18,7 @@ export interface FitTree extends FileNaming, TreeAccessors {
   readonly linkerSettings?: string | undefined
   readonly absoluteLookups?: IncludeClosure['absoluteLookups']
   readonly assemblesFiles?: IncludeClosure['assemblesFiles']
+  readonly embeds?: IncludeClosure['embeds']
   /** Whether 0.6.0 and earlier may have stored a stale result for the same tree, which its key must not match. */
   readonly isRevised?: boolean
   /** Whether `__DATE__`, `__TIME__` or `__TIMESTAMP__` may be used. */

@@ -121,7 +121,8 @@ export class TreeFinder {
     const accessors = treeAccessors(this.#view, { tree, examined, searched, included })
     const isRevised = included.isRevised || reportedIncludes !== undefined
     const linkerSettings = linked.answer?.settings
-    const built = { kind: 'tree', tree, ...accessors, ...usesOf(closure), decision, linkerSettings, isRevised } as const
+    const facts = { ...usesOf(closure), embeds: included.embeds, decision, linkerSettings, isRevised }
+    const built = { kind: 'tree', tree, ...accessors, ...facts } as const
     // The graph and the routes skip what another call has checked in this pass, so they have not noted that.
     if (closure.listsFolder) versionsOf(this.#view, ungrouped(examined), pass)
     return closure.listsFolder ? { built } : { built, examined, reported: included.reported }

@@ -1,0 +1,38 @@
+import { dirname, join } from 'node:path'
+import { stateFile } from '../../../base/state/state-files.ts'
+import type { RunInNode } from '../../../execution/serving/run-in-node.ts'
+import { disk } from '../../../inputs/reads.ts'
+import type { ClientHost } from '../../host.ts'
+import { AfterEdits } from './after-edits.ts'
+import { Notices } from './notices.ts'
+import { PausedCompilers } from './paused-compilers.ts'
+import { Trust } from './trust.ts'
+
+/** What a node needs for `--incremental`. */
+export interface IncrementalComponents {
+  readonly settings: { readonly incremental: boolean }
+  /** The build of pause.c. Undefined where that cannot be used. */
+  readonly library: string | undefined
+  readonly paused: PausedCompilers
+  readonly afterEdits: AfterEdits
+  readonly trust: Trust
+  readonly notices: Notices
+  readonly runInBackground: RunInNode
+}
+
+export function incrementalComponents(host: ClientHost): IncrementalComponents {
+  const { log, settings, stateDirectory, stops, flushes, launcherPath = '/', runInBackground } = host
+  const path = join(dirname(launcherPath), 'pause.so')
+  // LD_PRELOAD splits at spaces and colons, and expands `$`.
+  const isUsable = ['x64', 'arm64'].includes(process.arch) && disk.exists(path) && !/[\s:$]/.test(path)
+  const paused = new PausedCompilers(host)
+  const afterEdits = new AfterEdits(host)
+  const trust = new Trust({ ...host, file: stateFile(log, stateDirectory, 'incremental.cbor') })
+  flushes.add(() => afterEdits.flush())
+  stops.add(async () => {
+    await Promise.all([afterEdits.stop(), paused.stop()])
+    await trust.flush()
+  })
+  const library = isUsable ? path : undefined
+  return { settings, library, paused, afterEdits, trust, notices: new Notices(), runInBackground }
+}
