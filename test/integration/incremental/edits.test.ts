@@ -28,6 +28,10 @@ const written = (files: Readonly<Record<string, string>>) => (project: Increment
 const CONTINUES: Readonly<Record<string, Change>> = {
   'an edit': {},
   'DWARF 5': { options: '-g -O1 -MD' },
+  'DWARF 5 without checksums, as a global constructor causes': {
+    options: '-g',
+    change: appended('std::vector<int> limits{LIMIT};\n'),
+  },
   'DWARF 4': { options: '-gdwarf-4 -MMD -MP' },
   'a sanitizer': { options: '-g -fsanitize=address,undefined' },
   'a warning in colour': { options: '-Wall -fdiagnostics-color=always', change: appended('void f() { int n; }\n') },

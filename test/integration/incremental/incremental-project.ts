@@ -8,7 +8,7 @@ import { EditedProject } from '../second-keys/edited-compile.ts'
 
 /** A source whose headers take most of its compile. */
 export const SMALL_PROJECT = {
-  'a.cc': '#include <vector>\n#include "own.h"\n\nstd::vector<int> limits{LIMIT};\n',
+  'a.cc': '#include <vector>\n#include "own.h"\n\nbool isFull(std::vector<int> &all) { return all.size() > LIMIT; }\n',
   'own.h': '#define LIMIT 1\n',
 }
 

@@ -158,7 +158,7 @@ describe('paused compilers', { skip }, () => {
 
   test('a difference is reported, withdraws the result and turns the option off', async (t) => {
     // This node leaves the checksum of the blank text in the object.
-    const bin = damagedPrograms(folder, /(?<=withChecksumOf\(\w+, \w+\)\s*\{)/, 'return arguments[1];')
+    const bin = damagedPrograms(folder, /(?<=withChecksumOf\(source,object\)\s*\{)/, 'return object;')
     const { node, project, run } = await projectOnNode(t, { bin })
     await project.warm(COMMAND)
     project.edit()

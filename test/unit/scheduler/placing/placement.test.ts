@@ -64,6 +64,14 @@ const STORIES: readonly Story[] = [
     stays('guesses'),
   ],
   ['unless it is far slower', { ...JOB, prefersLocal: true }, [peer('a')], SLOW_HERE, to('a')],
+  ['a paused compiler beats a peer', { ...JOB, savedLocallyMs: 120 }, [peer('a')], FREE_HERE, stays('slower')],
+  [
+    'but not one that is quicker all the same',
+    { ...JOB, savedLocallyMs: 120 },
+    [peer('a', { speed: 3, relativeSpeed: 3 })],
+    FREE_HERE,
+    to('a'),
+  ],
   [
     "another client's guesses go on while a local core is idle",
     JOB,

@@ -9,7 +9,7 @@ const bytesOf = (text: string) => Buffer.from(text, 'latin1')
 const SOURCES = [
   '#include <a>\n|\nint n;\n',
   '\xef\xbb\xbf// a\n/* b\n#include <no> */\n#include "a"\r\n\r\n  #  include <b>\r\n|\r\nint n;',
-  '#ifdef A\n#include <a>\n#endif\n#define B \\\n\n|\nint n;\n',
+  '#ifdef A\n#include <a>\n#endif\n#define B \\\n1\n|\nint n;\n',
   '#include <a> /* b\n\n*/\n|\nint n;\n',
   '#include "a/*b"\nint n;|\n/* */\n',
   '#include <a>\n|\nint n;\n#include <late>\n\nint m;\n',
