@@ -19,7 +19,7 @@ const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
 const NODE_MAX_MS = 6 * 3_600_000
 
 const question = (commits: number) =>
-  `The last ${commits} commits that touch the sources of libuv, Lua and LevelDB, each built with \`make -j2\` right after the one before it, on one machine without peers. The first build does not count. A hit of ccache that gives another object than the compiler counts as a compile. The floor is the number of different objects. A run of hybridgrid counts only if every object, dependency file and message is the plain compiler's.`
+  `The last ${commits} commits that touch the sources of libuv, Lua and double-conversion, each built with \`make -j2\` right after the one before it, on one machine without peers. The first build does not count. A hit of ccache that gives another object than the compiler counts as a compile. The floor is the number of different objects. A run of hybridgrid counts only if every object, dependency file and message is the plain compiler's.`
 
 /** How often a compiler runs when sources change as they do in real projects. */
 export const historiesSuite: Suite = {

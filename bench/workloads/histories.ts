@@ -20,18 +20,17 @@ interface Repository {
   /** Only commits that touch these count. */
   readonly paths: readonly string[]
   readonly sources: string
-  readonly exclude?: RegExp
   readonly options: string
 }
 
 const CLONE_MAX_MS = 600_000
 
-function historyOf({ name, url, last, paths, sources, exclude, options }: Repository): History {
+function historyOf({ name, url, last, paths, sources, options }: Repository): History {
   return {
     name,
     options,
     isCxx: sources.endsWith('.cc'),
-    sources: (cwd) => globSync(sources, { cwd }).filter((path) => !exclude?.test(path)),
+    sources: (cwd) => globSync(sources, { cwd }),
     async versions(cwd, count) {
       const clone = join(cacheFolder(), `${name}.git`)
       if (!existsSync(clone))
@@ -65,13 +64,12 @@ export const HISTORIES: readonly History[] = [
     options: '-std=c99 -DLUA_USE_LINUX',
   }),
   historyOf({
-    name: 'LevelDB',
-    url: 'https://github.com/google/leveldb',
-    last: '29465588d3dfdc80fba5e198037582b8fdb5dd60',
-    paths: ['db', 'include', 'port', 'table', 'util'],
-    sources: '{db,table,util}/*.cc',
-    exclude: /test|bench|windows/,
-    options: '-std=c++17 -I. -Iinclude -DLEVELDB_PLATFORM_POSIX',
+    name: 'double-conversion',
+    url: 'https://github.com/google/double-conversion',
+    last: '68baaf3a69d9d590a934c5e1e193429aee9fd680',
+    paths: ['double-conversion', 'src'],
+    sources: '{double-conversion,src}/*.cc',
+    options: '-I.',
   }),
 ]
 

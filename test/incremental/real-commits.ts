@@ -6,7 +6,7 @@ import { IncrementalProject } from '../integration/incremental/incremental-proje
 import { startLoopbackNode, stopLoopbackNodes } from '../integration/loopback-node.ts'
 import { mustRun } from '../lab/command.ts'
 
-// Usage: node test/incremental/real-commits.ts libuv|Lua|LevelDB COMMITS COMPILER...
+// Usage: node test/incremental/real-commits.ts libuv|Lua|double-conversion COMMITS COMPILER...
 // Compiles the sources that each commit changes with `--incremental`, and compares with the plain compiler.
 // Like its author, it has edited each of them before.
 
