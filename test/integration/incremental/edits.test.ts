@@ -86,6 +86,20 @@ const STARTS_ANEW: Readonly<Record<string, Change>> = {
     files: { 'a.cc': SOURCE.replace('\n\n', '\nstatic int unused;\n') },
     options: '-Wall',
   },
+  'a message about a no-break space on that line': { files: { 'a.cc': SOURCE.replace('\n\n', '\n\xa0\n') } },
+  'an unused macro': { options: '-Wunused-macros', change: appended('#define UNUSED\n') },
+  'a changed file that an option names': {
+    files: { seed: 'one' },
+    options: '-frandomize-layout-seed-file=seed',
+    change: written({ seed: 'another' }),
+  },
+  'a source that is renamed and then included': {
+    change(project) {
+      renameSync(join(project.cwd, 'a.cc'), join(project.cwd, 'old.inc'))
+      project.write({ 'a.cc': SOURCE.replace(/^bool.*/m, '#ifndef ONCE\n#define ONCE\n#include "old.inc"\n#endif') })
+    },
+  },
+  'compressed debug information': { options: '-g -Xassembler --compress-debug-sections=zlib', isNeverPaused: true },
   'a time macro': { change: appended('const char *day = __TIMESTAMP__;\n') },
   'a source that includes itself': { change: appended('#if !__INCLUDE_LEVEL__\n#include "./a.cc"\n#endif\n') },
   'a source that embeds itself': { change: appended('char self[] = {\n#embed "a.cc"\n};\n') },
@@ -133,7 +147,7 @@ describe('a compile with --incremental ends as it does plainly', { skip }, () =>
   test('the driver’s own warnings stay', async () => {
     const project = new IncrementalProject(folder, node)
     project.write({ ...SMALL_PROJECT, 'a.c': SOURCE })
-    const command = ['clang++-19', '-L.', '-c', 'a.c']
+    const command = ['clang++-19', '-L.', '-x', 'none', '-c', 'a.c']
     await project.warm(command, 'a.c')
     project.edit('a.c')
     assert.equal((await project.check(command)).incremental, true)

@@ -23,6 +23,8 @@ import { type CompileRun, isComplete, redirectedCompile, takeOutputs } from './r
 
 /** A compiler that pauses sooner is not worth its memory. */
 const SAVED_MIN_MS = 20
+/** clang gives these warnings in the order of a hash table of offsets, which the padding shifts. */
+const ORDERED_BY_OFFSETS = '-Wunused-macros'
 /** The misses that come from editing. A compile that has failed counts as `expired` the next time. */
 const OF_EDITS: ReadonlySet<MissReason['code']> = new Set(['source-changed', 'header-changed', 'expired'])
 
@@ -153,7 +155,9 @@ class IncrementalCompile {
       signal.addEventListener('abort', stop)
       const steps = Buffer.from((await runInBackground([...compile.argv, '-###'], init, signal))?.stderr ?? [])
       const hasChecksum = steps.includes('"-debug-info-kind=') && steps.includes('"-dwarf-version=5"')
-      await compiler.runToPause({ files: [], probed: pathsIn(hello.cwd, expected) }, { hasChecksum })
+      const inputs = pathsIn(hello.cwd, command.invocation.extraInputs)
+      const named = { files: inputs.filter(({ path }) => disk.exists(path)), probed: inputs }
+      await compiler.runToPause({ expected: { files: [], probed: pathsIn(hello.cwd, expected) }, named, hasChecksum })
       signal.removeEventListener('abort', stop)
       if (compiler.savedMs >= SAVED_MIN_MS) return paused.add(command.id, compiler)
       compiler.close()
@@ -171,6 +175,7 @@ class IncrementalCompile {
     const run = await compiler.resume(source, signal)
     if (run === undefined || !isComplete(run, compiler.init.compile) || showsTimeCheck(run.stderr)) return undefined
     const { exitCode, stderr, object, rule, cpuMs } = run
+    if (stderr.includes(ORDERED_BY_OFFSETS)) return undefined
     if (exitCode !== 0 && !this.#removeObject()) return undefined
     if (compile.keyed && trust.noteResult(compile.job.toolchain.id, compile.keyed.key))
       afterEdits.add(Promise.resolve({ build: call.options.build, run: (until) => this.#compare(run, until) }))

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
 import { asBuffer } from '../../../base/data/bytes.ts'
+import { elfSections } from '../../../toolchain/formats/elf.ts'
 
 /** pause.c needs three whole pages of padding, and a page has up to 64 KiB. */
 const PADDING_MIN_BYTES = 4 * 65_536 + 64
@@ -29,7 +30,7 @@ export class PaddedSource {
     const [line = ''] = /^[^\r\n]*/.exec(text.slice(start)) ?? []
     const end = start + line.length
     if (MAY_KEEP_SPACES.test(text.slice(0, end))) return undefined
-    const padded = new PaddedSource(asBuffer(source), end, line.trim() !== '')
+    const padded = new PaddedSource(asBuffer(source), end, /[^ \t]/.test(line))
     return padded.fits(source) ? padded : undefined
   }
 
@@ -66,9 +67,10 @@ export class PaddedSource {
     return this.pad(Buffer.concat([this.prefix, Buffer.of(this.#lastByte)]))
   }
 
-  /** Puts the source's own checksum in place of the blank text's. Undefined if clang has hashed the padded source unnoticed. */
+  /** Puts the source's own checksum in place of the blank text's. Undefined if that may be hidden or wrong. */
   withChecksumOf(source: Uint8Array, object: Buffer): Buffer | undefined {
-    if (object.includes(md5(this.pad(source)))) return undefined
+    const isCompressed = elfSections(object)?.some((section) => section.isCompressed)
+    if (isCompressed || object.includes(md5(this.pad(source)))) return undefined
     const [blank, own] = [md5(this.blank()), md5(source)]
     for (let at = object.indexOf(blank); at >= 0; at = object.indexOf(blank, at + 1)) object.set(own, at)
     return object

@@ -46,7 +46,8 @@ static enum { OFF, STARTING, RESUMED } phase;
 static int node, seen_paths, source_fd = -1, output_fd = -1;
 static const char *source_path, *header_path;
 static char *output_path;
-static struct stat source, header;
+/* An editor may replace the source's file, so clang can know it by another inode than it has now. */
+static struct stat first_source, source, header;
 
 /*
  * The text is laid out as: includes, `first` page, a gap, `second` page, the rest, `last` page. Both marked pages lie in the
@@ -106,7 +107,7 @@ static void begin_child(pid_t parent) {
   if (getppid() != parent) give_up();
   phase = RESUMED;
   close(node);
-  must(raw_stat(source_path, &source)); /* An editor may have replaced the file. */
+  must(raw_stat(source_path, &source));
   int output = (int)must(raw_open(output_path, O_RDWR | O_CREAT | O_EXCL, 0600));
   must(dup2(output, output_fd));
   close(output);
@@ -187,7 +188,7 @@ static void on_fault(int number, siginfo_t *info, void *context) {
 /* Notes a lookup for the node to check. Returns true if it has paused instead, and the lookup must be repeated. */
 static bool pauses_at(const char *path, const struct stat *found) {
   /* Under another name, the source would not be recognized as itself. */
-  if (found != NULL && is_mapped && is_same(found, &source)) give_up();
+  if (found != NULL && is_mapped && (is_same(found, &source) || is_same(found, &first_source))) give_up();
   if (phase != STARTING) return false;
   if (found != NULL && is_same(found, &header)) {
     pause_compiler();
@@ -208,7 +209,7 @@ static int open_path(const char *path, int flags, int mode) {
     return output_fd = fd;
   }
   if (!is_mapped && strcmp(path, source_path) == 0) {
-    must(raw_fstat(fd, &source));
+    must(raw_fstat(fd, &first_source));
     must(dup(fd)); /* No other file can get its inode number now. */
     return source_fd = fd;
   }

@@ -12,7 +12,7 @@ import { type RedirectedCall, redirectedCompile } from './redirected-compile.ts'
 
 /** Options whose output holds offsets into the source, its text, or its checksum in a form that cannot be replaced. */
 const SHOWS_PADDING =
-  /^-(?:flto|ffat-lto|emit-|gembed-source|gz|gsrc-hash|-embed-dir|fno-integrated-|ftime-|Xclang$|Wa,.*compress)/
+  /^-(?:flto|ffat-lto|emit-|gembed-source|gz|gsrc-hash|-embed-dir|fno-integrated-|ftime-|Xclang$|.*-?compress-debug)/
 
 export interface PausedCommand extends RedirectedCall {
   /** A digest of all that a paused compiler takes from its call, besides the files that it reads. */

@@ -1,10 +1,11 @@
+import { isUtf8 } from 'node:buffer'
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { untilAborted } from '../../../base/async/until-aborted.ts'
 import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { momentOf } from '../../../cache/cacheable.ts'
 import { InputCheck, type InputCheckComponents } from '../../../cache/inputs/input-check.ts'
-import { type InputPaths, NO_PATHS, pathsIn } from '../../../cache/inputs/input-paths.ts'
+import { type InputPaths, joinPaths, NO_PATHS, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import type { PaddedSource } from './padded-source.ts'
 import { type CompileRun, type RedirectedCompile, takeOutputs } from './redirected-compile.ts'
 
@@ -22,6 +23,14 @@ export interface PausedCompilerInit {
 
 /** Starts a compile with these further variables, and resolves to whether it has exited with 0. */
 export type StartProcess = (variables: readonly string[]) => Promise<boolean>
+
+export interface PauseInit {
+  /** The paths that it will probably look up. */
+  readonly expected: InputPaths
+  /** The files that its options name. clang reads some of them through the C++ library, which pause.c does not see. */
+  readonly named: InputPaths
+  readonly hasChecksum: boolean
+}
 
 interface Reply {
   readonly exitCode: number
@@ -85,22 +94,22 @@ export class PausedCompiler {
     return this.#socket.destroyed || this.#socket.readableEnded
   }
 
-  /** Lets it parse the headers. `expected` are the paths that it will probably read. False if it has ended instead. */
-  async runToPause(expected: InputPaths, { hasChecksum }: { readonly hasChecksum: boolean }): Promise<boolean> {
+  /** Lets it parse the headers. False if it has ended instead, or has looked up a path that cannot be checked. */
+  async runToPause({ expected, named, hasChecksum }: PauseInit): Promise<boolean> {
     const { clock, treeFiles } = this.#components
     const { compile, padded } = this.init
     // Events are not needed: only the state that it has seen counts, and not what happens to a path between two edits.
     this.#check = new InputCheck({ clock, treeFiles }, momentOf(clock))
     this.#check.watch(expected)
     const reply = await this.#ask(hasChecksum ? COMMANDS.startWithChecksum : COMMANDS.start, padded.blank())
-    if (reply === undefined) return false
+    if (reply === undefined || !isUtf8(reply.payload)) return false
     const lookups = new Set(reply.payload.toString().split('\0'))
     const pathsOf = (kind: string) =>
       pathsIn(
         compile.cwd,
         [...lookups].flatMap((lookup) => (lookup.startsWith(kind) ? lookup.slice(1) : [])),
       ).filter(({ path }) => !OF_KERNEL.test(path))
-    this.#seen = { files: pathsOf('f'), probed: pathsOf('p') }
+    this.#seen = joinPaths(named, { files: pathsOf('f'), probed: pathsOf('p') })
     this.savedMs = reply.cpuMs
     this.memoryBytes = reply.maxRssBytes
     return true

@@ -72,6 +72,13 @@ export function mayBeRedirected({ family, args, options, extraOutputs }: Compile
 /** Profiles and split debug information are named after the object. */
 const NAMES_OUTPUT = /profile|(?<!sanitize-)coverage|^-fbranch-probabilities|^-gsplit-dwarf|^-fembed-|^-Wa,.*-a/
 
+/** Whether an `-x` applies to the source. */
+function namesLanguage({ args, source }: CompileInvocation): boolean {
+  const before = args.slice(0, args.lastIndexOf(source)).join('\0')
+  const [, language = 'none'] = [...before.matchAll(/(?:^|\0)(?:-x|--language=?)\0?([^\0]+)/g)].at(-1) ?? []
+  return language !== 'none'
+}
+
 /** The compile without its link, writing to paths that begin with `prefix`. Requires `mayBeRedirected`. */
 export function redirected(
   invocation: CompileInvocation,
@@ -90,7 +97,7 @@ export function redirected(
     ...(timeCheck?.args ?? []),
     ...(dependency?.args.with(ruleAt, rule) ?? []),
     // A needless `-x` would silence clang's warning that it compiles a `.c` file as C++.
-    ...(invocation.args.some((arg) => /^-(?:x|-language)/.test(arg)) ? ['-x', language] : []),
+    ...(namesLanguage(invocation) ? ['-x', language] : []),
     ...[source, '-o', object],
   ]
   return { args, paths: dependency === undefined ? [object] : [object, rule], variables: timeCheck?.variables ?? [] }

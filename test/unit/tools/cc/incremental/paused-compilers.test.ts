@@ -13,7 +13,13 @@ function pool(incrementalMemory: number) {
     usableMemoryBytes: () => machine.usableBytes,
   })
   const add = (command: string) => {
-    const compiler = { init: {}, savedMs: 1, memoryBytes: 100, isClosed: false, close: () => (compiler.isClosed = true) }
+    const compiler = {
+      init: {},
+      savedMs: 1,
+      memoryBytes: 100,
+      isClosed: false,
+      close: () => (compiler.isClosed = true),
+    }
     paused.add(command, compiler as unknown as PausedCompiler)
   }
   const kept = () => [...'abc'].filter((command) => paused.of(command).length > 0).join('')
