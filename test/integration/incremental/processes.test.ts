@@ -5,9 +5,10 @@ import { join } from 'node:path'
 import { after, describe, type TestContext, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import { ifThere } from '../../../src/base/files/if-there.ts'
+import { isStats } from '../../../src/status/job-listing.ts'
 import { mustRun, runCommand, startCommand } from '../../lab/command.ts'
 import { eventually, NotYet } from '../../lab/eventually.ts'
-import { flushNodes } from '../../lab/nodes.ts'
+import { askNode, flushNodes } from '../../lab/nodes.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { SimRandom } from '../../sim/random.ts'
 import { damagedPrograms } from '../damaged-programs.ts'
@@ -165,7 +166,8 @@ describe('paused compilers', { skip }, () => {
     const wrong = await project.compile(COMMAND, ['--incremental'])
     assert.notDeepEqual(wrong.ended, await project.plain(COMMAND), 'the damage gives a wrong object')
     await flushNodes(node)
-    const { stderr } = await run('hgbuild', '--incremental', ...COMMAND)
+    const { stderr } = await run('hgbuild', '--incremental', 'sh', '-c', COMMAND.join(' '))
+    assert.match(stderr, /1 compile: 1 here/)
     assert.match(stderr, /its result for \S*a\.cc differed from a plain compile/)
     await project.warm(COMMAND)
     project.edit()
@@ -175,14 +177,15 @@ describe('paused compilers', { skip }, () => {
   test('a save continues in one', async (t) => {
     const { node, project, run, options } = await projectOnNode(t, { flags: ['--ahead', 'all', '--incremental'] })
     await mustRun([join(BIN, 'hgbuild'), ...COMMAND], options)
-    // The node writes this file when it has the first result of a paused compiler.
-    await eventually('a save has continued', WAIT_MAX_MS, async () => {
+    await flushNodes(node)
+    for (const saves of [1, 2]) {
       project.edit()
-      await setTimeout(1_500)
+      const isCompiled = async () => (await askNode(node, 'stats', isStats)).ahead['compiles'] === saves
+      await eventually(`save ${saves} is compiled`, WAIT_MAX_MS, isCompiled)
       await flushNodes(node)
-      const hasContinued = existsSync(join(`${node.env['HG_HOME']}`, 'incremental.cbor'))
-      return hasContinued || new NotYet(project.pausedProcesses())
-    })
+    }
+    // The node writes this file when it has the first result of a paused compiler.
+    await eventually('a save has continued', WAIT_MAX_MS, () => existsSync(`${node.env['HG_HOME']}/incremental.cbor`))
     const { ended, job } = await project.compile(COMMAND)
     assert.deepEqual([job.cache, ended], ['local', await project.plain(COMMAND)], (await run('hg', 'jobs')).stdout)
   })
