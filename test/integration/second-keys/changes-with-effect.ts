@@ -16,6 +16,27 @@ const unsafe = (edge: string) => `#if QUIET\n#pragma clang unsafe_buffer_usage $
 
 /** These leave the tokens or the lines of code as they are, but change the object or the messages. */
 export const WITH_EFFECT: readonly Change[] = [
+  {
+    name: 'a list of platforms that gains this one',
+    files: api('#if defined(_WIN32) || defined(«__sun|__linux__»)\nint a;\n#endif\n'),
+  },
+  {
+    name: 'a list of platforms, of which this one is undefined',
+    files: api('#undef __linux__\n#if defined(__linux__) || defined(«__sun|__unix__»)\nint a;\n#endif\n'),
+  },
+  {
+    name: 'a list of macros, of which one is defined later',
+    files: api('#if defined(LATE) || defined(«__sun|__unix__»)\nint a;\n#endif\n#define LATE\n'),
+  },
+  {
+    name: 'a list of macros, of which one was undefined',
+    files: api('«#undef MINE|»\n#if defined(MINE) || defined(«__sun|__hpux»)\nint a;\n#endif\n'),
+    options: '-DMINE',
+  },
+  {
+    name: 'a list of platforms with a further test',
+    files: api('#if defined(__linux__) «&& defined(__sun)|»\nint a;\n#endif\n'),
+  },
   { name: 'a macro that another one expands', files: api('#define A «1|2»\n#define B A\n', 'int n = B;\n') },
   { name: 'a macro that is tested', files: api('#define A «1|2»\n#if A == 1\nint a;\n#else\nint b;\n#endif\n') },
   { name: 'a macro that is removed before a test', files: api('«#define A|»\n#ifdef A\nint a;\n#endif\n') },

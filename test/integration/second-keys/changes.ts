@@ -36,6 +36,11 @@ export const WITHOUT_EFFECT: readonly Change[] = [
   { name: 'a macro that only an unused one uses', files: api('#define A «1|2»\n#define B A\n') },
   { name: 'a branch that is not taken', files: api('#ifdef _WIN32\nint «a|b»;\n#endif\n'), options: '-g' },
   { name: 'a condition', files: api('#if 1 «|&& !defined(__sun)»\nint a;\n#endif\n'), options: '-g', needs: 'text' },
+  {
+    name: 'a list of platforms that has this one',
+    files: api('#if defined(_WIN32) || defined __linux__ || \\\n  defined(«__sun|__hpux»)\nint a;\n#endif\n'),
+    options: '-g',
+  },
   { name: 'a macro in a branch that is not taken', files: api('#ifdef _WIN32\n#define x «1|2»\n#endif\n') },
   {
     name: 'a header that is never opened',

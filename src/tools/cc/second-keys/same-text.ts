@@ -6,6 +6,7 @@ import { MacroReach } from './macro-reach.ts'
 import type { OpenedFile, PrintedMacro } from './read-text.ts'
 import { bracketsIn, compiledLines, directiveIn, type SourceLines, wordsIn } from './source-lines.ts'
 import type { TextDigest } from './text-digest.ts'
+import { bothHold } from './true-conditions.ts'
 
 export interface ComparisonInit {
   /** Of the present compile. */
@@ -16,8 +17,9 @@ export interface ComparisonInit {
 
 /**
  * Makes a function that compares an earlier compile's files with the present ones, whose preprocessed text is known. If they
- * differ only in comments, blank lines, skipped branches and macros that nothing can expand or test, then the preprocessor
- * takes the same steps for both. The function then returns the files whose lines of code have moved, and otherwise undefined.
+ * differ only in comments, blank lines, skipped branches, conditions that hold either way, and macros that nothing can expand
+ * or test, then the preprocessor takes the same steps for both. The function then returns the files whose lines of code have
+ * moved, and otherwise undefined.
  */
 export function textComparer(init: ComparisonInit): (earlier: EarlierCompile) => readonly OpenedFile[] | undefined {
   const { text, files } = init
@@ -73,7 +75,9 @@ function differenceOf(
     return 'unknown'
   const isKept = ({ text }: Step) => !changedMacros.has(macroIn(text) ?? '')
   const [old, present] = [oldSteps.filter(isKept), newSteps.filter(isKept)]
-  if (old.length !== present.length || old.some(({ text }, at) => text !== present[at]?.text)) return 'unknown'
+  const isSame = (step: Step, at: number) =>
+    step.text === present[at]?.text || bothHold([step.code, present[at]?.code ?? ''], text.definitions)
+  if (old.length !== present.length || !old.every(isSame)) return 'unknown'
   const firstMoved = old.findIndex(({ number }, at) => number !== present[at]?.number)
   if (firstMoved !== -1 && reach.mayExpandLine(wordsFrom(present, firstMoved))) return 'unknown'
   return oldLines?.positions === newLines?.positions ? 'none' : 'positions'
