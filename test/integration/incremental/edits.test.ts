@@ -144,6 +144,16 @@ describe('a compile with --incremental ends as it does plainly', { skip }, () =>
     assert.deepEqual(continued, [undefined, true, true, true])
   })
 
+  test('a source continues with and without a final line end', async () => {
+    const project = await warmProject()
+    const continued = []
+    for (const text of ['int a;', '\nint b;', '\n int c;\n']) {
+      project.append(text)
+      continued.push((await project.check(commandWith())).incremental)
+    }
+    assert.deepEqual(continued, [undefined, true, true])
+  })
+
   test('the driver’s own warnings stay', async () => {
     const project = new IncrementalProject(folder, node)
     project.write({ ...SMALL_PROJECT, 'a.c': SOURCE })

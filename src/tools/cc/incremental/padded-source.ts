@@ -20,7 +20,8 @@ export class PaddedSource {
   readonly bytes: number
   /** Whether the padded line has other text, so that a message may quote it. */
   readonly mayBeQuoted: boolean
-  readonly #lastByte: number
+  /** It must not change either, because it is part of the first checksum. */
+  readonly lastByte: number
 
   /** Pads the first line after the leading includes. Undefined if there is none, or if spaces there could have a meaning. */
   static of(source: Uint8Array): PaddedSource | undefined {
@@ -39,7 +40,7 @@ export class PaddedSource {
     this.prefix = Buffer.from(source.subarray(0, prefixBytes))
     this.bytes = Math.ceil(bytes / MD5_BLOCK_BYTES) * MD5_BLOCK_BYTES + 1
     this.mayBeQuoted = mayBeQuoted
-    this.#lastByte = source.at(-1) ?? SPACE
+    this.lastByte = source.at(-1) ?? SPACE
   }
 
   /** Whether a version of the source can take this form. If only spaces followed, an error at its end would be in the padding. */
@@ -47,7 +48,7 @@ export class PaddedSource {
     const { prefix } = this
     return (
       source.length + PADDING_MIN_BYTES <= this.bytes &&
-      source.at(-1) === this.#lastByte &&
+      source.at(-1) === this.lastByte &&
       prefix.equals(source.subarray(0, prefix.length)) &&
       /^\r?\n\s*\S/.test(asBuffer(source).toString('latin1', prefix.length))
     )
@@ -64,7 +65,7 @@ export class PaddedSource {
 
   /** All that the compiler may see before it pauses. */
   blank(): Buffer {
-    return this.pad(Buffer.concat([this.prefix, Buffer.of(this.#lastByte)]))
+    return this.pad(Buffer.concat([this.prefix, Buffer.of(this.lastByte)]))
   }
 
   /** Puts the source's own checksum in place of the blank text's. Undefined if that may be hidden or wrong. */

@@ -38,9 +38,10 @@ export class PausedCompilers {
       .sort((a, b) => b.savedMs - a.savedMs)
   }
 
-  /** It replaces one that waits for the same kind of edit. */
+  /** It replaces one that waits for the same kind of edit. A final line end may come and go, so each has its own. */
   add(command: string, compiler: PausedCompiler): void {
-    for (const other of this.of(command)) if (other.init.header === compiler.init.header) other.close()
+    const kindOf = ({ init: { header, padded } }: PausedCompiler) => `${padded.lastByte} ${header}`
+    for (const other of this.of(command)) if (kindOf(other) === kindOf(compiler)) other.close()
     this.noteUse(command, compiler)
     this.#release()
     this.#watching ??= this.#watch()

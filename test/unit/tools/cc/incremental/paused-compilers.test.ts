@@ -14,7 +14,7 @@ function pool(incrementalMemory: number) {
   })
   const add = (command: string) => {
     const compiler = {
-      init: {},
+      init: { padded: {} },
       savedMs: 1,
       memoryBytes: 100,
       isClosed: false,
