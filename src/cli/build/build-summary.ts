@@ -101,6 +101,7 @@ export async function printSummary(
   // Other commands explain new objects: a hit restores them, and a Fortran compiler writes them.
   const isEmpty = counts?.compiles === 0 && !counts.linksCached && !counts.probes && !counts.commands && !counts.unsplit
   const bypassed = isEmpty && searched ? await whyBypassed(ask, build, counts, searched) : undefined
+  for (const line of counts?.compiles ? await incrementalLines(ask) : []) report(line)
   if (counts === undefined) report(NODE_STOPPED)
   else report(bypassed ?? summaryLine(counts, ms))
   const mayPreload = searched !== undefined && counts?.localReasons['environment']
@@ -124,7 +125,6 @@ export async function printSummary(
     counts === undefined ? shipping : [...shipping, ...(await compatibleLines(ask, build, counts, shipping))]
   for (const line of [...hints, ...(await thinLtoLines(ask, counts ?? {}, ms))]) report(line)
   for (const line of await allCoresLines(ask, counts ?? {})) report(line)
-  for (const line of counts?.compiles ? await incrementalLines(ask) : []) report(line)
   for (const line of counts === undefined ? [] : await checkResults(ask, build)) report(line)
   return counts
 }

@@ -16,18 +16,21 @@ export interface AfterEditsComponents {
 
 export interface Task {
   readonly build: string | undefined
+  /** Set if it has a low priority, and so may take long on a busy machine. It then holds up only others of its kind. */
+  readonly isSlow?: boolean
   run(signal: AbortSignal): Promise<void>
   /** Called in place of `run`. */
   drop?(): void
 }
 
-/** Runs work that follows an edit when the machine is idle, one task at a time. */
+/** Runs work that follows an edit when the machine is idle. */
 export class AfterEdits {
   readonly #components: AfterEditsComponents
   readonly #misses = lruCache<string, number>(BUILDS_MAX)
   readonly #waiting = new Set<Promise<Task | undefined>>()
   readonly #stopping = new AbortController()
   #draining: Promise<void> | undefined
+  #slowTasks = Promise.resolve()
 
   constructor(components: AfterEditsComponents) {
     this.#components = components
@@ -48,6 +51,7 @@ export class AfterEdits {
 
   async flush(): Promise<void> {
     await this.#draining
+    await this.#slowTasks
   }
 
   stop(): Promise<void> {
@@ -60,7 +64,7 @@ export class AfterEdits {
   }
 
   async #drain(): Promise<void> {
-    const { quiet, log } = this.#components
+    const { quiet } = this.#components
     const { signal } = this.#stopping
     do {
       await quiet.wait(signal).catch(() => undefined) // The tasks are then dropped.
@@ -70,10 +74,18 @@ export class AfterEdits {
       const wanted = tasks.filter(({ build }) => this.#isEdit(build))
       this.#misses.delete(NO_BUILD)
       for (const task of tasks) {
-        if (signal.aborted || !wanted.includes(task)) task.drop?.()
-        else await task.run(signal).catch((error) => log.debug('work after an edit failed', { why: messageOf(error) }))
+        if (!wanted.includes(task)) task.drop?.()
+        else if (task.isSlow) this.#slowTasks = this.#slowTasks.then(() => this.#run(task))
+        else await this.#run(task)
       }
     } while (this.#waiting.size > 0 || this.#misses.has(NO_BUILD))
     this.#draining = undefined
+  }
+
+  async #run(task: Task): Promise<void> {
+    const { log } = this.#components
+    const { signal } = this.#stopping
+    if (signal.aborted) return task.drop?.()
+    await task.run(signal).catch((error: unknown) => log.debug('work after an edit failed', { why: messageOf(error) }))
   }
 }

@@ -135,7 +135,7 @@ class IncrementalCompile {
   /** The call's own launcher starts it, so that it inherits whatever binds the build. It waits until the build is over. */
   async #startCompiler(padded: PaddedSource, header: string | undefined): Promise<Task | undefined> {
     const components = this.#components
-    const { library, notices, paused, runInBackground, temporaryFile, scannerChecks } = components
+    const { library, notices, paused, runInNode, runInBackground, temporaryFile, scannerChecks } = components
     const { call, command, compile: parsed } = this.#init
     const { launcher, hello } = call
     const compile = redirectedCompile(command, temporaryFile(''))
@@ -153,7 +153,7 @@ class IncrementalCompile {
     const run = async (signal: AbortSignal) => {
       const stop = () => compiler.close()
       signal.addEventListener('abort', stop)
-      const steps = Buffer.from((await runInBackground([...compile.argv, '-###'], init, signal))?.stderr ?? [])
+      const steps = Buffer.from((await runInNode([...compile.argv, '-###'], init, signal))?.stderr ?? [])
       const hasChecksum = steps.includes('"-debug-info-kind=') && steps.includes('"-dwarf-version=5"')
       const inputs = pathsIn(hello.cwd, command.invocation.extraInputs)
       const named = { files: inputs.filter(({ path }) => disk.exists(path)), probed: inputs }
@@ -178,7 +178,9 @@ class IncrementalCompile {
     if (stderr.includes(ORDERED_BY_OFFSETS)) return undefined
     if (exitCode !== 0 && !this.#removeObject()) return undefined
     if (compile.keyed && trust.noteResult(compile.job.toolchain.id, compile.keyed.key))
-      afterEdits.add(Promise.resolve({ build: call.options.build, run: (until) => this.#compare(run, until) }))
+      afterEdits.add(
+        Promise.resolve({ build: call.options.build, isSlow: true, run: (until) => this.#compare(run, until) }),
+      )
     const outputs = new Map<string, Uint8Array>()
     if (object !== undefined) outputs.set(output, object)
     if (dependency !== undefined && rule !== undefined) outputs.set(dependency.path, rule)
