@@ -39,7 +39,7 @@ const TITLES = {
 }
 
 const question = (count: number) =>
-  `One compile through \`hgbuild --incremental\` with clang 19, on one machine without peers. Each round is another source: ${count} are drawn at random from each of yaml-cpp, LevelDB, ninja, RE2 and Abseil. The edit appends a function, and follows an earlier edit of the same source. A run counts only if it ends as the plain compile does.`
+  `One compile through \`hgbuild --incremental\` with clang 19, on one machine without peers. A row for single compiles has one run for each source, of which ${count} are drawn at random from each of yaml-cpp, LevelDB, ninja, RE2 and Abseil. The rounds are those of the full build. The edit appends a function, and follows an earlier edit of the same source. A run counts only if it ends as the plain compile does.`
 
 /** How long a developer waits for one edited source. */
 export const incrementalSuite: Suite = {
