@@ -203,8 +203,9 @@ export const COMMON_REASONS = {
     isExpected: true,
   },
   resumed: {
-    why: 'a paused compiler had parsed its headers already',
-    brief: 'incremental',
+    why: 'a paused compiler had done the first part already',
+    brief: 'paused compiler',
+    counted: 'incremental',
     remedy: 'No action needed.',
   },
   overdue: {

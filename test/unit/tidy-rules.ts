@@ -69,6 +69,7 @@ export const READ_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/tools/cc/client.ts': "warms up the compilers in the node's own PATH",
   'src/tools/cc/compatible/start-qualification.ts': "probes compilers in the node's own environment",
   'src/tools/cc/includes/scan-tasks.ts': 'reads for the table, in another thread',
+  'src/tools/cc/incremental/': 'decides only how a miss runs, which no record repeats',
   'src/tools/cc/make-components.ts': "compares the node's drives with each call's",
   'src/tools/cc/option-allowlist/option.ts': "reads a variable of the node's own, which only tests set",
   'src/tools/cc/sharing/': 'gives advice',

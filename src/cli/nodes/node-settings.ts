@@ -4,6 +4,7 @@ import { basename } from 'node:path'
 import { systemClock } from '../../base/clock.ts'
 import { errnoOf } from '../../base/errors.ts'
 import { machineCpu } from '../../node/machine/machine-cpu.ts'
+import { memoryBytes } from '../../node/machine/machine-memory.ts'
 import { meshKeyFile } from '../../node/settings/key-location.ts'
 import { brokenLink, isPresent, misnamedFile, refuseMisnamed } from '../../node/settings/misnamed-file.ts'
 import type { Setting } from '../../node/settings/setting.ts'
@@ -47,7 +48,8 @@ export async function settingsSources(
   flags: CommandCall['flags'],
   { stateDirectory, env, cwd }: Pick<Context, 'stateDirectory' | 'env' | 'cwd'>,
 ): Promise<SettingsSources> {
-  const machine = { hostname: hostname(), cores: machineCpu(systemClock).cores, stateInTmp: isInTmp(stateDirectory) }
+  const { cores } = machineCpu(systemClock)
+  const machine = { hostname: hostname(), cores, memoryBytes: memoryBytes(), stateInTmp: isInTmp(stateDirectory) }
   return { flags, env, file: await readConfig(configFile(stateDirectory)), machine, cwd }
 }
 

@@ -4,6 +4,8 @@ import type { SettingKind } from './setting-kinds.ts'
 export interface Machine {
   readonly hostname: string
   readonly cores: number
+  /** Within a container, its limit. */
+  readonly memoryBytes?: number
   /** Whether the state directory had to fall back to /tmp. */
   readonly stateInTmp?: boolean
 }

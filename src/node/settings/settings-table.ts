@@ -1,4 +1,3 @@
-import { totalmem } from 'node:os'
 import { CACHE_TRANSFER_MAX_MS } from '../../base/limits/cache-limits.ts'
 import { COMPILE_WALL_MAX_MS, NAME_MAX_LENGTH, OVERDUE_MARGIN_MS, SLOTS_MAX } from '../../base/limits/limits.ts'
 import type { Setting } from './setting.ts'
@@ -15,7 +14,6 @@ import {
   wholeNumber,
 } from './setting-kinds.ts'
 
-const MIB = 1024 ** 2
 const GIB = 1024 ** 3
 const PORT_MAX = 65_535
 /** One day; a longer idle timeout is as good as none. */
@@ -227,7 +225,7 @@ export const SETTINGS = {
     variable: 'HG_INCREMENTAL_MEMORY',
     key: 'incremental-memory',
     kind: size,
-    fallback: () => Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) / 10 / MIB) * MIB,
+    fallback: ({ memoryBytes = 10 * GIB }) => Math.floor(memoryBytes / 10 / 1024 ** 2) * 1024 ** 2,
     help: 'How much memory the [paused compilers](incremental.md) of `--incremental` may take together.',
     defaultText: "a tenth of the machine's memory",
   }),

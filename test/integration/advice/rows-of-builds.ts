@@ -31,7 +31,7 @@ const ON_SMALL_WORKER = {
 }
 
 const editsWith = (hgbuild: string) =>
-  `for _ in 1 2 3; do edit a.cc; ${hgbuild} clang++ -c a.cc; hg cache flush; done; hg why a.cc`
+  `for _ in 1 2 3; do edit a.cc; ${hgbuild} clang++ -std=c++17 -c a.cc; sleep 5; done; hg why a.cc`
 
 /** Advice in the summary, and in `hg why` for a whole build. They use the last build, so they must not run at once. */
 export const BUILD_ROWS: readonly Row[] = [
@@ -132,7 +132,7 @@ export const BUILD_ROWS: readonly Row[] = [
   row('summary/incremental', editsWith('hgbuild'), editsWith('hgbuild --incremental'), {
     hasOwnNodes: true,
     setUp: `start desk; slow 1500 slow.h; printf '#include "slow.h"\\n\\nint n;\\n' > a.cc`,
-    gain: /a paused compiler had parsed its headers/,
+    gain: /a paused compiler had done the first part/,
     skip: SLOW || programsMissing('clang++'),
   }),
   row(

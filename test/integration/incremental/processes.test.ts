@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
-import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, realpathSync, rmdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { after, describe, type TestContext, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import { ifThere } from '../../../src/base/files/if-there.ts'
+import { privateFolder } from '../../../src/base/files/private-folder.ts'
 import { isStats } from '../../../src/status/job-listing.ts'
 import { mustRun, runCommand, startCommand } from '../../lab/command.ts'
 import { eventually, NotYet } from '../../lab/eventually.ts'
@@ -15,7 +16,7 @@ import { damagedPrograms } from '../damaged-programs.ts'
 import { type LoopbackNodeInit, startLoopbackNode, stopLoopbackNodes } from '../loopback-node.ts'
 import { IncrementalProject, SMALL_PROJECT } from './incremental-project.ts'
 
-const skip = programsMissing('clang++-19', 'g++', 'make', 'prlimit')
+const skip = programsMissing('clang++', 'clang++-19', 'g++', 'make', 'prlimit')
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'hg-paused-')))
 after(() => rmSync(folder, { recursive: true, force: true }))
 
@@ -66,6 +67,19 @@ describe('paused compilers', { skip }, () => {
     assert.match(await makeAfterEdits(['a']), /1 compile: 1 here \(1 incremental\)/)
     assert.match((await run('hg', 'why', 'a.cc')).stdout, /a paused compiler/)
     assert.match((await run('hg', 'jobs', '--json', '--last', '1')).stdout, /"incremental":true/)
+  })
+
+  test('new files around a directory of PATH, or around the temporary outputs, change nothing', async (t) => {
+    const { node, project } = await projectOnNode(t)
+    const outer = mkdtempSync(join(folder, 'outer-'))
+    const inner = mkdtempSync(join(outer, 'inner-'))
+    project.node = { ...node, env: { ...node.env, PATH: `${inner}:${node.env['PATH']}` } }
+    const command = COMMAND.with(0, 'clang++') // Older versions always look for CUDA in PATH.
+    await project.warm(command)
+    const temporary = privateFolder(`${node.env['HG_HOME']}`)
+    for (const each of [outer, inner, temporary, dirname(temporary)]) rmdirSync(mkdtempSync(join(each, 'new-')))
+    project.edit()
+    assert.equal((await project.check(command)).incremental, true)
   })
 
   test('for gcc, the option says once that it has no effect', async (t) => {

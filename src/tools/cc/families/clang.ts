@@ -14,6 +14,7 @@ export const CLANG: Family = {
     sysrootOverridesSdkRoot: true,
     dependsOnItsName: true,
     isCrossCompiler: true,
+    mayBePaused: true,
     joinsArchitectures: true,
     warnsOfUnusedOptions: true,
   },

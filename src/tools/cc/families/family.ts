@@ -37,6 +37,8 @@ interface DriverTraits {
   readonly dependsOnItsName: boolean
   /** Whether one installation compiles for any target, chosen by `--target`. */
   readonly isCrossCompiler: boolean
+  /** Whether it parses while it reads, and in the driver's own process, so that a pause after the includes saves work. */
+  readonly mayBePaused: boolean
   /** Whether it compiles once for each `-arch`, and joins the objects with `lipo`. */
   readonly joinsArchitectures: boolean
   /** Whether it warns of options that have no effect on its input, and of a `.c` file given to the C++ driver. */

@@ -14,6 +14,7 @@ export const GCC: Family = {
     sysrootOverridesSdkRoot: false,
     dependsOnItsName: false,
     isCrossCompiler: false,
+    mayBePaused: false,
     joinsArchitectures: false,
     warnsOfUnusedOptions: false,
   },

@@ -13,6 +13,7 @@ import { disk } from '../../../inputs/reads.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { showsTimeCheck } from '../calls/time-macros.ts'
 import type { CcComponents } from '../components.ts'
+import { FAMILIES } from '../families/families.ts'
 import type { ParsedCompile } from '../plans/parsed-compile.ts'
 import type { Task } from './after-edits.ts'
 import type { IncrementalComponents } from './components.ts'
@@ -47,7 +48,8 @@ export async function planIncremental(
     return undefined
   const { library, notices, trust } = incremental
   const { id, family } = compile.job.toolchain
-  const objection = library && family === 'clang' ? trust.objectionTo(id) : 'it works only with clang on Linux'
+  const objection =
+    library && FAMILIES[family].driver.mayBePaused ? trust.objectionTo(id) : 'it works only with clang on Linux'
   if (library === undefined || objection !== undefined) {
     notices.add(hello.compiler, objection ?? '')
     return { missed: () => announce(incremental, call) }
@@ -64,7 +66,8 @@ export function suitsIncremental(
   call: Call,
   { family, language }: CompileInvocation,
 ): boolean {
-  return incremental?.library !== undefined && !isWanted(incremental, call) && family === 'clang' && language === 'c++'
+  const isSuitable = FAMILIES[family].driver.mayBePaused && language === 'c++'
+  return isSuitable && incremental?.library !== undefined && !isWanted(incremental, call)
 }
 
 function isWanted({ settings }: IncrementalComponents, { options }: Call): boolean {
@@ -149,7 +152,8 @@ class IncrementalCompile {
     if (compiler === undefined) return void notices.add(hello.compiler, 'it cannot be paused on this machine')
     const { files = [], probed = [] } = parsed.tree?.inputs() ?? {}
     // The scanner's entries have the `stat` of their last scan, and the check needs fresh ones.
-    const expected = [...files, ...withoutAbsentFolders(probed)].map(({ path }) => path)
+    const scanned = [...files, ...withoutAbsentFolders(probed)].map(({ path }) => path)
+    const expected = [...scanned, ...(call.env.get('PATH')?.split(':') ?? [])] // The driver looks for CUDA there.
     const run = async (signal: AbortSignal) => {
       const stop = () => compiler.close()
       signal.addEventListener('abort', stop)

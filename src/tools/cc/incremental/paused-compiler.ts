@@ -108,7 +108,7 @@ export class PausedCompiler {
       pathsIn(
         compile.cwd,
         [...lookups].flatMap((lookup) => (lookup.startsWith(kind) ? lookup.slice(1) : [])),
-      ).filter(({ path }) => !OF_KERNEL.test(path))
+      ).filter(({ path }) => !OF_KERNEL.test(path) && !path.startsWith(compile.prefix))
     this.#seen = joinPaths(named, { files: pathsOf('f'), probed: pathsOf('p') })
     this.savedMs = reply.cpuMs
     this.memoryBytes = reply.maxRssBytes

@@ -5,7 +5,7 @@ import type { SavedStateComponents } from '../../../base/state/saved-state.ts'
 import type { ActionKey } from '../../../cache/digest.ts'
 import { SavedMap } from '../../../cache/saved-map.ts'
 import { NOT_SHARED } from '../../../cache/sharing.ts'
-import type { CcComponents } from '../components.ts'
+import type { ServingComponents } from '../../../execution/serving/components.ts'
 
 /** A compiler's first results are all compared with plain compiles, and of the later ones this share. */
 const FIRST_COMPARED = 5
@@ -25,7 +25,7 @@ const isRecord = fields({
 })
 type TrustRecord = Shaped<typeof isRecord>
 
-export type TrustComponents = SavedStateComponents & Pick<CcComponents, 'cacheRules'> & { readonly random: Random }
+export type TrustComponents = SavedStateComponents & Pick<ServingComponents, 'cacheRules'> & { readonly random: Random }
 
 /** Remembers whether each compiler on this machine has given the same results after a pause as without one. */
 export class Trust {

@@ -35,6 +35,8 @@ suite('settings', () => {
       sampling: true,
       sharedDebugInfo: false,
       compatible: false,
+      incremental: false,
+      incrementalMemory: 1024 ** 3,
       shipToolchains: true,
       shipCuda: false,
       toolchainSize: 2 * 1024 ** 3,
