@@ -12,7 +12,7 @@ import { Trust } from './trust.ts'
 export interface IncrementalComponents {
   readonly settings: { readonly incremental: boolean }
   /** The build of pause.c. Undefined where that cannot be used. */
-  readonly library: string | undefined
+  readonly preloadPath: string | undefined
   readonly paused: PausedCompilers
   readonly afterEdits: AfterEdits
   readonly trust: Trust
@@ -33,6 +33,6 @@ export function incrementalComponents(host: ClientHost): IncrementalComponents {
     await Promise.all([afterEdits.stop(), paused.stop()])
     await trust.flush()
   })
-  const library = isUsable ? path : undefined
-  return { settings, library, paused, afterEdits, trust, notices: new Notices(), runInBackground }
+  const preloadPath = isUsable ? path : undefined
+  return { settings, preloadPath, paused, afterEdits, trust, notices: new Notices(), runInBackground }
 }

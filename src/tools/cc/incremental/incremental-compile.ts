@@ -46,18 +46,21 @@ export async function planIncremental(
     launcher?.isRecording
   )
     return undefined
-  const { library, notices, trust } = incremental
+  const { preloadPath, notices, trust } = incremental
   const { id, family } = compile.job.toolchain
   const objection =
-    library && FAMILIES[family].driver.mayBePaused ? trust.objectionTo(id) : 'it works only with clang on Linux'
-  if (library === undefined || objection !== undefined) {
+    preloadPath && FAMILIES[family].driver.mayBePaused ? trust.objectionTo(id) : 'it works only with clang on Linux'
+  if (preloadPath === undefined || objection !== undefined) {
     notices.add(hello.compiler, objection ?? '')
     return { missed: () => announce(incremental, call) }
   }
   const command = pausedCommandOf(components, call, compile)
   const source = command && compile.tree?.shipment.contents(0)
   if (command === undefined || source === undefined) return undefined
-  return new IncrementalCompile({ ...components, ...incremental, library }, { call, compile, command, source }).plan()
+  return new IncrementalCompile(
+    { ...components, ...incremental, preloadPath },
+    { call, compile, command, source },
+  ).plan()
 }
 
 /** Whether to suggest the option. C has too few headers to gain much. */
@@ -67,7 +70,7 @@ export function suitsIncremental(
   { family, language }: CompileInvocation,
 ): boolean {
   const isSuitable = FAMILIES[family].driver.mayBePaused && language === 'c++'
-  return isSuitable && incremental?.library !== undefined && !isWanted(incremental, call)
+  return isSuitable && incremental?.preloadPath !== undefined && !isWanted(incremental, call)
 }
 
 function isWanted({ settings }: IncrementalComponents, { options }: Call): boolean {
@@ -79,7 +82,7 @@ function announce({ notices }: Pick<IncrementalComponents, 'notices'>, { options
   if (options.announces) for (const line of notices.take()) launcher?.print('stderr', `hgbuild: ${line}\n`)
 }
 
-type Components = CcComponents & IncrementalComponents & { readonly library: string }
+type Components = CcComponents & IncrementalComponents & { readonly preloadPath: string }
 
 interface IncrementalCompileInit {
   readonly call: Call
@@ -138,12 +141,12 @@ class IncrementalCompile {
   /** The call's own launcher starts it, so that it inherits whatever binds the build. It waits until the build is over. */
   async #startCompiler(padded: PaddedSource, header: string | undefined): Promise<Task | undefined> {
     const components = this.#components
-    const { library, notices, paused, runInNode, runInBackground, temporaryFile, scannerChecks } = components
+    const { preloadPath, notices, paused, runInNode, runInBackground, temporaryFile, scannerChecks } = components
     const { call, command, compile: parsed } = this.#init
     const { launcher, hello } = call
     const compile = redirectedCompile(command, temporaryFile(''))
     const init = { cwd: hello.cwd, env: hello.env, maxBytes: PRINTED_MAX_BYTES }
-    const compiler = await PausedCompiler.start(components, { compile, padded, header, library }, async (env) => {
+    const compiler = await PausedCompiler.start(components, { compile, padded, header, preloadPath }, async (env) => {
       const child = await (launcher?.run({ ...init, argv: compile.argv, env, stdout: 'discard', stderr: 'discard' }) ??
         runInBackground(compile.argv, { ...init, env: [...hello.env, ...env] }, scannerChecks.stopping))
       if (child?.exitCode === undefined) throw new Error('it was not started')

@@ -55,10 +55,10 @@ export class PausedCompiler {
   /** Starts a process that does nothing until `runToPause`. Undefined if the library has not taken effect. */
   static async start(
     components: PausedCompilerComponents,
-    init: PausedCompilerInit & { readonly library: string },
+    init: PausedCompilerInit & { readonly preloadPath: string },
     startProcess: StartProcess,
   ): Promise<PausedCompiler | undefined> {
-    const { compile, padded, header = '', library } = init
+    const { compile, padded, header = '', preloadPath } = init
     const path = `${compile.prefix}.socket`
     const server = createServer()
     const accepted = new Promise<Socket>((resolve) => server.once('connection', resolve))
@@ -66,7 +66,7 @@ export class PausedCompiler {
     try {
       await once(server.listen(path), 'listening')
       const hasDetached = await startProcess([
-        `LD_PRELOAD=${library}`,
+        `LD_PRELOAD=${preloadPath}`,
         `HG_PAUSE_SOCKET=${path}`,
         `HG_PAUSE_SOURCE=${compile.source}`,
         `HG_PAUSE_HEADER=${header}`,
@@ -94,15 +94,15 @@ export class PausedCompiler {
     return this.#socket.destroyed || this.#socket.readableEnded
   }
 
-  /** Lets it parse the headers. False if it has ended instead, or has looked up a path that cannot be checked. */
-  async runToPause({ expected, named, hasChecksum }: PauseInit): Promise<boolean> {
+  /** Lets it parse the headers. `savedMs` stays 0 if it ends instead, or looks up a path that cannot be checked. */
+  async runToPause({ expected, named, hasChecksum }: PauseInit): Promise<void> {
     const { clock, treeFiles } = this.#components
     const { compile, padded } = this.init
     // Events are not needed: only the state that it has seen counts, and not what happens to a path between two edits.
     this.#check = new InputCheck({ clock, treeFiles }, momentOf(clock))
     this.#check.watch(expected)
     const reply = await this.#ask(hasChecksum ? COMMANDS.startWithChecksum : COMMANDS.start, padded.blank())
-    if (reply === undefined || !isUtf8(reply.payload)) return false
+    if (reply === undefined || !isUtf8(reply.payload)) return
     const lookups = new Set(reply.payload.toString().split('\0'))
     const pathsOf = (kind: string) =>
       pathsIn(
@@ -112,7 +112,6 @@ export class PausedCompiler {
     this.#seen = joinPaths(named, { files: pathsOf('f'), probed: pathsOf('p') })
     this.savedMs = reply.cpuMs
     this.memoryBytes = reply.maxRssBytes
-    return true
   }
 
   /** Undefined if every path that it has looked up is unchanged. */
