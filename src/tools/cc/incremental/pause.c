@@ -83,7 +83,8 @@ static void receive(char *bytes, size_t count) {
 }
 
 static void reply(int exit_code, const struct rusage *usage, int payload_fd) {
-  long cpu_ms = (usage->ru_utime.tv_sec + usage->ru_stime.tv_sec) * 1000 + (usage->ru_utime.tv_usec + usage->ru_stime.tv_usec) / 1000;
+  long cpu_ms =
+      (usage->ru_utime.tv_sec + usage->ru_stime.tv_sec) * 1000 + (usage->ru_utime.tv_usec + usage->ru_stime.tv_usec) / 1000;
   off_t bytes = must(lseek(payload_fd, 0, SEEK_END));
   must(dprintf(node, "%d %ld %ld %jd\n", exit_code, cpu_ms, usage->ru_maxrss, (intmax_t)bytes));
   for (off_t sent = 0; sent < bytes;) must(sendfile(node, payload_fd, &sent, (size_t)(bytes - sent)));
@@ -240,26 +241,26 @@ static void *map(void *address, size_t bytes, int protection, int flags, int fd,
   return text;
 }
 
-#define REPLACEMENTS(suffix)                                                                         \
-  int our_open##suffix(const char *, int, ...) REPLACES("open" #suffix);                             \
-  int our_open##suffix(const char *path, int flags, ...) {                                           \
-    va_list rest;                                                                                    \
-    va_start(rest, flags);                                                                           \
-    int mode = va_arg(rest, int);                                                                    \
-    va_end(rest);                                                                                    \
-    return open_path(path, flags, mode);                                                             \
-  }                                                                                                  \
-  int our_stat##suffix(const char *, struct stat *) REPLACES("stat" #suffix);                        \
-  int our_stat##suffix(const char *path, struct stat *info) { return stat_path(path, info); }        \
-  int our_xstat##suffix(int, const char *, struct stat *) REPLACES("__xstat" #suffix);               \
+#define REPLACEMENTS(suffix)                                                                                   \
+  int our_open##suffix(const char *, int, ...) REPLACES("open" #suffix);                                       \
+  int our_open##suffix(const char *path, int flags, ...) {                                                     \
+    va_list rest;                                                                                              \
+    va_start(rest, flags);                                                                                     \
+    int mode = va_arg(rest, int);                                                                              \
+    va_end(rest);                                                                                              \
+    return open_path(path, flags, mode);                                                                       \
+  }                                                                                                            \
+  int our_stat##suffix(const char *, struct stat *) REPLACES("stat" #suffix);                                  \
+  int our_stat##suffix(const char *path, struct stat *info) { return stat_path(path, info); }                  \
+  int our_xstat##suffix(int, const char *, struct stat *) REPLACES("__xstat" #suffix);                         \
   int our_xstat##suffix(int v, const char *path, struct stat *info) { return (void)v, stat_path(path, info); } \
-  int our_fstat##suffix(int, struct stat *) REPLACES("fstat" #suffix);                               \
-  int our_fstat##suffix(int fd, struct stat *info) { return stat_descriptor(fd, info); }             \
-  int our_fxstat##suffix(int, int, struct stat *) REPLACES("__fxstat" #suffix);                      \
-  int our_fxstat##suffix(int v, int fd, struct stat *info) { return (void)v, stat_descriptor(fd, info); } \
-  void *our_mmap##suffix(void *, size_t, int, int, int, off_t) REPLACES("mmap" #suffix);             \
-  void *our_mmap##suffix(void *at, size_t bytes, int protection, int flags, int fd, off_t offset) {  \
-    return map(at, bytes, protection, flags, fd, offset);                                            \
+  int our_fstat##suffix(int, struct stat *) REPLACES("fstat" #suffix);                                         \
+  int our_fstat##suffix(int fd, struct stat *info) { return stat_descriptor(fd, info); }                       \
+  int our_fxstat##suffix(int, int, struct stat *) REPLACES("__fxstat" #suffix);                                \
+  int our_fxstat##suffix(int v, int fd, struct stat *info) { return (void)v, stat_descriptor(fd, info); }      \
+  void *our_mmap##suffix(void *, size_t, int, int, int, off_t) REPLACES("mmap" #suffix);                       \
+  void *our_mmap##suffix(void *at, size_t bytes, int protection, int flags, int fd, off_t offset) {            \
+    return map(at, bytes, protection, flags, fd, offset);                                                      \
   }
 
 REPLACEMENTS()
