@@ -60,7 +60,7 @@ export class MacroReach {
   #mayBePasted(name: string): boolean {
     const isPiece = (word: string) =>
       /^\d+$/.test(word) || this.#users().has(word) || mentions(this.#pastingFiles(), word)
-    return isMadeOf(name, { has: (word) => word !== name && isPiece(word) })
+    return isMadeOf(name, (_, from, to) => to - from < name.length && isPiece(name.slice(from, to)))
   }
 }
 

@@ -4,7 +4,7 @@ import type { EarlierCompile } from './earlier-compiles.ts'
 import type { KeyRules } from './key-rules.ts'
 import { MacroReach } from './macro-reach.ts'
 import type { OpenedFile, PrintedMacro } from './read-text.ts'
-import { bracketsIn, compiledLines, directiveIn, type SourceLines, wordsIn } from './source-lines.ts'
+import { bracketsIn, bracketsOf, compiledLines, directiveIn, type SourceLines, wordsIn } from './source-lines.ts'
 import type { TextDigest } from './text-digest.ts'
 import { bothHold } from './true-conditions.ts'
 
@@ -96,11 +96,11 @@ function liveSections(
   const defining = new Set(
     lines.flatMap(({ code, continues, section }) => (!continues && DEFINE.test(code) ? section : [])),
   )
-  const isSkipped = (at: number) =>
-    !seen.has(at) && (defining.has(at) || bracketsIn(sections[at]?.code ?? '').printsIfCompiled)
+  const brackets = sections.map(bracketsOf)
+  const isSkipped = (at: number) => !seen.has(at) && (defining.has(at) || brackets[at]?.printsIfCompiled)
   const live = [...sections.keys()].filter((at) => !isSkipped(at))
   // The arguments of a macro are printed where its name is, or not at all.
-  const isBalanced = live.every((at) => bracketsIn(sections[at]?.code ?? '').isBalanced)
+  const isBalanced = live.every((at) => brackets[at]?.isBalanced)
   return new Set(areLinesRight && isBalanced ? live : sections.keys())
 }
 

@@ -1,5 +1,5 @@
 import type { OpenedFile, PrintedMacro } from './read-text.ts'
-import { bracketsIn, countedSections, wordsIn } from './source-lines.ts'
+import { bracketsOf, countedSections, wordsIn } from './source-lines.ts'
 import { usedMacros } from './used-macros.ts'
 
 /** Matches a pragma, unless every preprocessor prints it. Others, such as `pop_macro`, take effect without a trace. */
@@ -30,10 +30,12 @@ function silentSections({ source, printed }: OpenedFile): readonly SilentSection
   if (source === undefined) return []
   const silent: SilentSection[] = []
   let depth = 0
-  for (const at of countedSections(source, printed)) {
-    const { code = '', nesting = 0 } = source.sections[at] ?? {}
+  const counted = countedSections(source, printed)
+  for (const [at, section] of source.sections.entries()) {
+    if (!counted.has(at)) continue
+    const { code, nesting } = section
     if (code !== '' && nesting > 0 && !printed.has(at)) silent.push({ code, mayBeArgument: depth > 0 })
-    depth += bracketsIn(code).depth
+    depth += bracketsOf(section).depth
   }
   return silent
 }

@@ -1,3 +1,4 @@
+import { lazy, oncePerObject } from '../../../base/collections/memoize.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
 import { FALLS_THROUGH, findComments } from './comments.ts'
 
@@ -118,8 +119,8 @@ export interface CompiledLines {
   readonly digest: Sha256Hex
   /** Of their numbers. */
   readonly positions: Sha256Hex
-  readonly words: readonly string[]
-  readonly hasBalancedBraces: boolean
+  readonly words: () => readonly string[]
+  readonly hasBalancedBraces: () => boolean
   /** For each section that counts, how many lines of code precede it. */
   readonly offsets: ReadonlyMap<number, number>
 }
@@ -129,7 +130,7 @@ export function countedSections(source: SourceLines, printed: ReadonlySet<number
   const counted = new Set<number>()
   let depth = 0
   for (const [at, section] of source.sections.entries()) {
-    const brackets = bracketsIn(section.code)
+    const brackets = bracketsOf(section)
     // The arguments of a macro are printed where its name is.
     if (!printed.has(at) && depth === 0 && brackets.printsIfCompiled) continue
     counted.add(at)
@@ -146,7 +147,7 @@ const ENDS_STATEMENT = /[;{}]$|^\s*#/
  * directives, and the indentation of any text.
  */
 export function compiledLines(source: SourceLines, counted: ReadonlySet<number>, countsGaps: boolean): CompiledLines {
-  const allCode = Array.from(counted, (at) => source.sections[at]?.code).join('')
+  const allCode = () => Array.from(counted, (at) => source.sections[at]?.code).join('')
   const [texts, numbers, offsets] = [[] as string[], [] as number[], new Map<number, number>()]
   const gap = new Set<string>()
   let isInStatement = false
@@ -167,8 +168,8 @@ export function compiledLines(source: SourceLines, counted: ReadonlySet<number>,
   return {
     digest: sha256(texts.join('\n')),
     positions: sha256(numbers.join()),
-    words: wordsIn(allCode),
-    hasBalancedBraces: hasBalancedBraces(allCode),
+    words: lazy(() => wordsIn(allCode())),
+    hasBalancedBraces: lazy(() => hasBalancedBraces(allCode())),
     offsets,
   }
 }
@@ -199,6 +200,9 @@ export interface Brackets {
   /** Whether there is a token that no macro can swallow. */
   readonly printsIfCompiled: boolean
 }
+
+/** The same for a section, which many compiles read. */
+export const bracketsOf = oncePerObject(({ code }: Section) => bracketsIn(code))
 
 export function bracketsIn(code: string): Brackets {
   let [depth, lowest, hasFreeToken] = [0, 0, false]

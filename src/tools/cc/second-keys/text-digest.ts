@@ -74,7 +74,7 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
   for (const file of ofProject) {
     const lines = file.source && linesOf(file, file.source, rules.countsGaps)
     if (lines !== undefined) compiled.set(file, lines)
-    for (const word of lines?.words ?? file.facts.words()) words.add(word)
+    for (const word of lines?.words() ?? file.facts.words()) words.add(word)
   }
   const macros = pieces.filter(isMacro)
   const systemWords = ofSystem.map(({ facts }) => facts.words())
@@ -169,7 +169,7 @@ function anchoredFiles(
   pieces: readonly (PrintedCode | PrintedMacro)[],
   compiled: ReadonlyMap<OpenedFile | undefined, CompiledLines>,
 ): ReadonlySet<OpenedFile | undefined> {
-  const anchored = new Set(compiled.keys().filter((file) => !compiled.get(file)?.hasBalancedBraces))
+  const anchored = new Set(compiled.keys().filter((file) => !compiled.get(file)?.hasBalancedBraces()))
   let previous: PrintedCode | undefined
   for (const piece of pieces) {
     if (isMacro(piece) || /^(?:[^\0]*\0)?\s*#/.test(piece.text)) continue

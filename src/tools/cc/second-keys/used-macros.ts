@@ -48,20 +48,40 @@ export function usedMacros(
         for (const word of wordsIn(text)) if (!words.has(word) && words.add(word)) pending.push(word)
       }
     }
-    const mayBePasted = (name: string) => round >= PASTING_ROUNDS_MAX || isMadeOf(name, words)
-    pending = pastes ? [...ofProject].filter((name) => !used.has(name) && mayBePasted(name)) : []
+    if (!pastes) break
+    const isWord = wordTest(words)
+    pending = [...ofProject].filter(
+      (name) => !used.has(name) && (round >= PASTING_ROUNDS_MAX || isMadeOf(name, isWord)),
+    )
   }
   return used
+}
+
+/** Tells whether the part of a name from `from` up to `to` is a word. */
+export type WordTest = (name: string, from: number, to: number) => boolean
+
+/** Most parts are no words. A table of the words' lengths by their first and last letter tells that without a substring. */
+function wordTest(words: ReadonlySet<string>): WordTest {
+  const lengths = new Uint32Array(64 * 64)
+  const slotOf = (text: string, from: number, to: number) =>
+    (text.charCodeAt(from) % 64) * 64 + (text.charCodeAt(to - 1) % 64)
+  for (const word of words) {
+    const slot = slotOf(word, 0, word.length)
+    lengths[slot] = (lengths[slot] ?? 0) | (1 << word.length)
+  }
+  return (name, from, to) =>
+    ((lengths[slotOf(name, from, to)] ?? 0) & (1 << (to - from))) !== 0 && words.has(name.slice(from, to))
 }
 
 /** The search takes quadratic time. */
 const NAME_MAX_LENGTH = 128
 
-/** Whether `##` may make a name of these words. */
-export function isMadeOf(name: string, words: Pick<ReadonlySet<string>, 'has'>): boolean {
+/** Whether `##` may make a name of words. */
+export function isMadeOf(name: string, isWord: WordTest): boolean {
   if (name.length > NAME_MAX_LENGTH) return true
-  const reached = new Set([0])
+  const reached = [0]
   for (const from of reached)
-    for (let to = from + 1; to <= name.length; to += 1) if (words.has(name.slice(from, to))) reached.add(to)
-  return reached.has(name.length)
+    for (let to = from + 1; to <= name.length; to += 1)
+      if (isWord(name, from, to) && !reached.includes(to)) reached.push(to)
+  return reached.includes(name.length)
 }
