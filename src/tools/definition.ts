@@ -59,6 +59,7 @@ export interface SharingRequest {
 export interface SharingSetup {
   /** The file, and the place in it. */
   readonly where: string
+  /** Empty if the file has them already. */
   readonly lines: readonly string[]
   /** The names that this user's directories then have in debug information. */
   readonly mapped: readonly { readonly directory: string; readonly name: string }[]

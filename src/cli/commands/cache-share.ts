@@ -54,7 +54,9 @@ function sectionsOf({ where, lines, mapped, notes }: SharingSetup): readonly str
     .map(({ name, directory }) => `settings append target.source-map ${name} "${directory.replace(/["\\`]/g, '\\$&')}"`)
   const setup = gdb.map((text) => ({ text }))
   return [
-    section(`Once for the team, add this to ${where}:`, lines),
+    lines.length === 0
+      ? `${where} has the settings for the team.\n`
+      : section(`Once for the team, add this to ${where}:`, lines),
     section('For gdb, each member runs this command too, and adds these lines to ~/.gdbinit:', gdb),
     section('For lldb, to ~/.lldbinit:', lldb),
     section('For VS Code with gdb, to the configuration in launch.json:', member('setupCommands', setup)),

@@ -62,7 +62,7 @@ export const BUILD_ROWS: readonly Row[] = [
   row(
     'summary/share-cache',
     'for d in one two; do (cd $d; hgbuild make -s CFLAGS=-g a.o; hg cache flush); done',
-    'for d in one two; do (cd $d; hgbuild make -sB CFLAGS="-g $(hg cache share 2>&1 | grep -om1 -e "-ffile-prefix-map=/[[:alnum:]/=_.-]*" | head -n 1)" a.o; hg cache flush); done',
+    'for d in one two; do (cd $d; hgbuild make -sB CFLAGS="-g $(hg cache share 2>&1 | grep -om1 -e "-fdebug-prefix-map=/[[:alnum:]/=_.-]*" | head -n 1)" a.o; hg cache flush); done',
     {
       setUp: 'for d in one two; do mkdir -p $d/.git; cp a.c $d; echo all: > $d/Makefile; done',
       gain: /1 compile: 1 cached/,

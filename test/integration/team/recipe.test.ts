@@ -39,6 +39,8 @@ const missing = missingPrograms({
   meson: 'meson',
   ninja: 'ninja-build',
   'clang-19': 'clang-19',
+  'llvm-cov-19': 'llvm-19',
+  gcovr: 'gcovr',
   gdb: 'gdb',
   lldb: 'lldb',
 })
@@ -76,7 +78,9 @@ suite('a team that follows `hg cache share`', {
       assert.match(summary, /1 compile: 1 cached/, why)
       assert.doesNotMatch(summary, /cache share/)
 
-      await assertBreakpoints(second, await second.run(share))
+      const printed = await second.run(share)
+      assert.match(printed, /has the settings for the team/)
+      await assertBreakpoints(second, printed)
       assert.equal(await second.run(DIGESTS), await second.run(`${CLEAN}; ${build} >/dev/null; ${DIGESTS}`))
     })
   }
@@ -118,6 +122,45 @@ suite('a team that follows `hg cache share`', {
     assert.match(await second.run(`hgbuild ${CMAKE.build}`), /1 compile: 1 cached/)
     assert.equal(await second.run(DIGESTS), await second.run(`${CLEAN}; ${CMAKE.build} >/dev/null; ${DIGESTS}`))
   })
+
+  for (const [{ file, text, configure, build, share }, forConfigure, forBuild] of [
+    [CMAKE, '-DCMAKE_PROJECT_INCLUDE=$HOME/maps', ''],
+    [MAKE, '', '-f Makefile -f ~/maps'],
+  ] as const) {
+    test(`shares a debug build without a change to its ${file}`, async () => {
+      const [first, second] = team.checkOut()
+      // No earlier test has this object.
+      const files = { ...SOURCES, 'src/main.cpp': `int in${file.length};\n${SOURCES['src/main.cpp']}`, [file]: text }
+      for (const user of [first, second]) user.write(files)
+      const printed = await first.run(share)
+      assert.ok(printed.includes(`${forConfigure}${forBuild}`.replace(/(?:\$HOME|~)\/maps/, 'FILE')), printed)
+      const run = (user: Checkout) => {
+        user.write({ '~/maps': linesBelow('Once for the team', printed) })
+        return user.run(`${configure} ${forConfigure}; hgbuild ${build} ${forBuild}; hg cache flush`)
+      }
+      assert.doesNotMatch(await run(first), /1 cached/)
+      assert.match(await run(second), /1 compile: 1 cached/)
+    })
+  }
+
+  for (const [compiler, options, report] of [
+    ['g++', '--coverage', './app; gcov -t $(find . -name "main*.gcda")'],
+    ['g++', '--coverage', './app; gcovr -r .. --html-details page.html .; cat page.main*.html'],
+    [
+      'clang++-19',
+      '-fprofile-instr-generate -fcoverage-mapping',
+      './app; llvm-profdata-19 merge default.profraw -o all; llvm-cov-19 show app -instr-profile all',
+    ],
+  ] as const) {
+    test(`${/gcovr|llvm-cov|gcov/.exec(report)} still finds the sources`, async () => {
+      const [user] = team.checkOut()
+      user.write({ ...SOURCES, [CMAKE.file]: CMAKE.text })
+      const lines = linesBelow('Once for the team', await user.run(CMAKE.share))
+      user.write({ [CMAKE.file]: CMAKE.text.replace('#PASTE', () => lines) })
+      await user.run(`CXX=${compiler} CXXFLAGS='${options}' ${CMAKE.configure}; hgbuild ${CMAKE.build}`)
+      assert.match(await user.run(`cd $B; ${report}`), /in the checkout/)
+    })
+  }
 
   test('a checkout at the top level gets a name that does not contain its path', () => {
     assert.deepEqual(['/src', '/home/src'].map(mappedName), ['/mapped/project-src', '/mapped/src'])

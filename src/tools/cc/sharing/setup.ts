@@ -14,9 +14,10 @@ export function sharingSetup({ cwd, home, dependencies }: SharingRequest): Shari
   const source = configured?.source ?? [root, cwd].find(systemOf) ?? root
   const system = configured?.system ?? systemOf(source)
   if (system === undefined) return undefined
-  const file = system.files.map((name) => join(source, name)).find(existsSync) ?? source
+  const files = system.files.map((name) => join(source, name))
+  const file = [configured?.included ?? [], files].flat().find(hasMaps) ?? files.find(existsSync) ?? source
   // Everybody must use the name that the first member has committed.
-  const name = /=(\/mapped\/[\w.-]+)/.exec(textOf(file))?.[1] ?? mappedName(source)
+  const name = MAPPED_NAME.exec(textOf(file))?.[1] ?? mappedName(source)
   // The names nest as the directories usually do, because lldb resolves `../a.c` before it maps the path.
   const own = [
     { directory: source, name },
@@ -42,13 +43,22 @@ export function sharingSetup({ cwd, home, dependencies }: SharingRequest): Shari
       ),
     ...neighbours.map((path) => system.option(system.source, `${path}=${name}${path}`)),
   ]
+  const lines = system.lines(name, options)
+  const isDone = lines.every((line) => textOf(file).includes(line.trim()))
   return {
-    where: `${file}, ${system.where}`,
-    lines: system.lines(name, options),
+    where: isDone ? file : `${file}, ${system.where}`,
+    lines: isDone ? [] : lines,
     mapped,
-    notes: [...notesFor(configured?.build ?? source, others.length), ...(system === MAKE ? [] : [REAL_PATHS])],
+    notes: [
+      ...(isDone || !system.inclusion ? [] : [`${OWN_FILE} ${system.inclusion}`]),
+      ...notesFor(configured?.build ?? source, others.length),
+      ...(system === MAKE ? [] : [REAL_PATHS]),
+    ],
   }
 }
+
+const MAPPED_NAME = /=(\/mapped\/[\w.-]+)/
+const hasMaps = (file: string) => MAPPED_NAME.test(textOf(file))
 
 /** The checkout's name in objects. It must not end with the real path, as `/mapped/src` would, or no result could move. */
 export function mappedName(source: string): string {
@@ -59,9 +69,12 @@ export function mappedName(source: string): string {
 /** The generated build files spell paths as they were typed, and a result whose inputs lie behind a link does not move. */
 const REAL_PATHS = 'If a symbolic link leads to your checkout, enter it with `cd -P` before you configure and build.'
 
+const OWN_FILE = 'To leave the project unchanged, save the lines in a file of your own, and'
+
 function notesFor(build: string, dependencies: number): readonly string[] {
   return [
     '`__FILE__` and `assert` then show the new names, so a program cannot open files by them.',
+    'With clang and --coverage, leave the lines out; -fcoverage-mapping works with them.',
     `With -gsplit-dwarf, gdb also needs: set debug-file-directory /usr/lib/debug:${build}`,
     ...(dependencies > 0
       ? ['Whoever has a dependency in another place changes its path, and keeps its new name.']
@@ -72,18 +85,24 @@ function notesFor(build: string, dependencies: number): readonly string[] {
 interface BuildSystem {
   readonly files: readonly string[]
   readonly where: string
+  /** How a build reads the lines from a file outside the project, if it can. */
+  readonly inclusion?: string
   /** The home directory and the checkout, as expressions inside an option. */
   readonly home: string
   readonly source: string
   /** A prefix map that consists of an expression and literal text. */
   option(expression: string, text: string): string
-  /** An outer directory comes before those inside it, because the last matching option wins. */
+  /**
+   * An outer directory comes before those inside it, because the last matching option wins. `-ffile-prefix-map` would also
+   * rename the sources in coverage data, so the lines have the other two options that it stands for.
+   */
   lines(name: string, moreOptions: readonly string[]): readonly string[]
 }
 
 const CMAKE: BuildSystem = {
   files: ['CMakeLists.txt'],
   where: 'after project()',
+  inclusion: 'configure with -DCMAKE_PROJECT_INCLUDE=FILE',
   home: '$ENV{HOME}',
   source: `\${CMAKE_SOURCE_DIR}`,
   option: (expression, text) => `"${expression}${text.replace(/["\\$;]/g, '\\$&')}"`,
@@ -102,7 +121,8 @@ const CMAKE: BuildSystem = {
     `    string(REGEX MATCH "^(.*)(=[^=]*)$" map "\${map}")`,
     `    get_filename_component(real_path "\${CMAKE_MATCH_1}" REALPATH)`,
     `    foreach(spelling "\${map}" "\${real_path}\${CMAKE_MATCH_2}")`,
-    `      add_compile_options("$<$<COMPILE_LANGUAGE:C,CXX>:-ffile-prefix-map=\${spelling}>")`,
+    `      add_compile_options("$<$<COMPILE_LANGUAGE:C,CXX>:-fdebug-prefix-map=\${spelling}>")`,
+    `      add_compile_options("$<$<COMPILE_LANGUAGE:C,CXX>:-fmacro-prefix-map=\${spelling}>")`,
     '    endforeach()',
     '  endforeach()',
     'endif()',
@@ -114,28 +134,33 @@ const MESON: BuildSystem = {
   where: 'after project()',
   home: "' + import('fs').expanduser('~') + '",
   source: "' + meson.current_source_dir() + '",
-  option: (expression, text) => `'-ffile-prefix-map=${expression}${text.replace(/['\\]/g, '\\$&')}'`,
+  option: (expression, text) => `'${expression}${text.replace(/['\\]/g, '\\$&')}'`,
   lines: (name, more) => [
     'if not meson.is_subproject()',
-    '  add_global_arguments(',
-    `    '-ffile-prefix-map=' + meson.current_source_dir() + '=${name}',`,
-    `    '-ffile-prefix-map=' + meson.current_build_dir() + '=${name}/_build',`,
+    '  foreach map : [',
+    `    meson.current_source_dir() + '=${name}',`,
+    `    meson.current_build_dir() + '=${name}/_build',`,
     ...more.map((option) => `    ${option},`),
-    "    language: ['c', 'cpp'])",
+    '  ]',
+    "    add_global_arguments('-fdebug-prefix-map=' + map, '-fmacro-prefix-map=' + map, language: ['c', 'cpp'])",
+    '  endforeach',
     'endif',
   ],
 }
 
+const bothOptions = (map: string) => `'-fdebug-prefix-map=${map}' '-fmacro-prefix-map=${map}'`
+
 const MAKE: BuildSystem = {
   files: ['GNUmakefile', 'makefile', 'Makefile'],
   where: 'at the end',
+  inclusion: 'run make with `-f Makefile -f FILE`',
   home: '$(HOME)',
   source: '$(CURDIR)',
   option: (expression, text) =>
-    `'-ffile-prefix-map=${expression}${text.replaceAll("'", "'\\''").replaceAll('$', '$$$$').replaceAll('#', '\\#')}'`,
+    bothOptions(`${expression}${text.replaceAll("'", "'\\''").replaceAll('$', '$$$$').replaceAll('#', '\\#')}`),
   // Not every makefile uses CPPFLAGS.
   lines: (name, more) => [
-    `PREFIX_MAPS := ${[`'-ffile-prefix-map=$(CURDIR)=${name}'`, ...more].join(' ')}`,
+    `PREFIX_MAPS := ${[bothOptions(`$(CURDIR)=${name}`), ...more].join(' ')}`,
     'override CC += $(PREFIX_MAPS)',
     'override CXX += $(PREFIX_MAPS)',
     'export CC CXX',
@@ -155,6 +180,8 @@ interface Configured {
   readonly source: string
   readonly build: string
   readonly prefixes?: readonly string[] | undefined
+  /** A file that CMake reads after project(). */
+  readonly included?: string | undefined
 }
 
 /** The build directory that is, or contains, `folder`. */
@@ -177,7 +204,7 @@ function configuredAt(build: string): Configured | undefined {
   const prefixes = entry('CMAKE_PREFIX_PATH')
     ?.match(/[^;]+/g)
     ?.map((path) => path.replace(/\/$/, ''))
-  if (source !== undefined) return { system: CMAKE, source, build, prefixes }
+  if (source !== undefined) return { system: CMAKE, source, build, prefixes, included: entry('CMAKE_PROJECT_INCLUDE') }
   const info: unknown = ifThere(() => JSON.parse(textOf(join(build, 'meson-info', 'meson-info.json'))))
   return isMesonInfo(info) ? { system: MESON, source: info.directories.source, build } : undefined
 }
