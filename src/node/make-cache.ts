@@ -238,8 +238,9 @@ function openStorages(basics: NodeBasics, parts: StorageParts) {
     assert(place !== undefined, 'only a valid URL is chosen')
     const isWritable = mode === 'read-write'
     const open = () => openS3Bucket({ ...place, ...access, allowsAnonymous: !isWritable })
+    const hasAccessKey = Boolean(access.env.AWS_ACCESS_KEY_ID && !access.env.AWS_PROFILE)
     return new RemoteCache(
-      { ...parts, clock, log, open, isMarked, onSettled, lookupGraceMs, signatures: signatureChecks() },
+      { ...parts, clock, log, open, hasAccessKey, isMarked, onSettled, lookupGraceMs, signatures: signatureChecks() },
       { isWritable },
     )
   }

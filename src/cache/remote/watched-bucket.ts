@@ -47,6 +47,8 @@ export interface WatchedBucketComponents {
   readonly log: Logger
   /** Loads the client library and finds the credentials. */
   readonly open: () => Promise<Bucket>
+  /** Whether the environment has the credentials. The set-up then takes long only on a machine where compiles do too. */
+  readonly hasAccessKey?: boolean
 }
 
 /** The next attempt has no condition, because some servers reject every one, and some credentials cannot read. */
@@ -113,11 +115,11 @@ export class WatchedBucket {
   /** Resolves when requests can be sent, or when that has taken too long. Never rejects. */
   async whenSetUp(signal: AbortSignal): Promise<void> {
     if (this.#setUp === undefined) return
-    const { clock } = this.#components
+    const { clock, hasAccessKey } = this.#components
     const { since, done } = this.#setUp
-    const leftMs = since + STORAGE_SET_UP_MS - clock.now()
+    const leftMs = since + (hasAccessKey ? STORAGE_REQUEST_MS : STORAGE_SET_UP_MS) - clock.now()
     if (leftMs > 0) await withDeadline(clock, leftMs, signal, () => done).catch(() => undefined)
-    if (this.#setUp !== undefined && !signal.aborted) this.#noted.set('slow-credentials', clock.now())
+    if (this.#setUp !== undefined && !signal.aborted && !hasAccessKey) this.#noted.set('slow-credentials', clock.now())
   }
 
   /** The time since `begun` that the storage is to blame for. */

@@ -148,14 +148,15 @@ test('the cost of a compile justifies no wait for storage that is slow or hangs'
 })
 
 test('getting credentials is not blamed on the storage', async () => {
-  for (const [setUpMs, hits, problems] of [
-    [2_500, 1, []],
-    [9_000, 0, ['slow-credentials']],
+  for (const [setUpMs, hasAccessKey, hits, problems] of [
+    [2_500, false, 1, []],
+    [9_000, false, 0, ['slow-credentials']],
+    [9_000, true, 1, []],
   ] as const) {
     const { storage, build, runner, fill } = world()
     await fill(['a.c'])
     storage.setUpMs = setUpMs
-    const second = runner('second')
+    const second = runner('second', { hasAccessKey })
     void second.remote.resolve()
     assert.deepEqual([(await build(second, ['a.c'])).hits, second.problems], [hits, problems])
   }

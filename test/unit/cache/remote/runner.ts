@@ -13,7 +13,7 @@ import type { Sharing } from '../../../../src/cache/sharing.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
 import { fakeSignatures, MemoryStore } from '../memory-store.ts'
 
-export interface RunnerInit extends Partial<Pick<RemoteCacheComponents, 'isMarked' | 'onSettled'>> {
+export interface RunnerInit extends Partial<Pick<RemoteCacheComponents, 'isMarked' | 'onSettled' | 'hasAccessKey'>> {
   readonly store?: MemoryStore
   readonly meshKey?: Uint8Array
   /** What its lookups expect a compile to cost. */
@@ -54,6 +54,7 @@ export class Runner {
       meshKey,
       expectedMs = 0,
       isWritable = true,
+      hasAccessKey = false,
       store = new MemoryStore(),
       isMarked = () => false,
       onSettled = () => undefined,
@@ -66,7 +67,10 @@ export class Runner {
     this.rules = rules
     const signer = { ...parts, producer: { id: self, name: self } }
     const encodePack: RemoteCacheComponents['encodePack'] = (pack) => encodePackEntry(signer, meshKey, pack)
-    this.remote = new RemoteCache({ ...parts, open, self, meshKey, isMarked, onSettled, encodePack }, { isWritable })
+    this.remote = new RemoteCache(
+      { ...parts, open, hasAccessKey, self, meshKey, isMarked, onSettled, encodePack },
+      { isWritable },
+    )
     this.sharing = { replicas: true, storage: this.remote, costMs: expectedMs }
     this.cache = new CompileCache({
       ...parts,
