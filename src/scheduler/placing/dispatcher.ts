@@ -152,7 +152,7 @@ export class Dispatcher {
 
   /** Whether a peer that `suits` lends idle slots, now or when it has some. */
   hasLender(suits: DispatchJob['suits'] = () => true): boolean {
-    return this.#components.peers.schedulable().some(({ id }) => suits(id))
+    return this.#components.peers.schedulable().some(({ id, announcement }) => announcement.slots > 0 && suits(id))
   }
 
   /** How many compiles with this toolchain all peers together run at once. */
