@@ -66,8 +66,8 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
     ...parts(byPeer),
     total('local calls', calls - remote - cached),
     ...parts(splitByCause(byReason, stats.byCause), briefReason),
-    ...(early + vainMs === 0 ? [] : [total('compiled ahead', early), ...usageRows(used, vainMs)]),
-    ...(started === 0 ? [] : [total('guessed during builds', started), ...usageRows(guessed, unusedMs)]),
+    ...(early + vainMs === 0 ? [] : [total('compiled ahead', early), ...usageRows(used, vainMs, 'saves')]),
+    ...(started === 0 ? [] : [total('guessed during builds', started), ...usageRows(guessed, unusedMs, 'guesses')]),
     ...(grouped === 0 ? [] : [['  preprocessed in groups', String(grouped)]]),
     ...(cache + peer === 0
       ? []
@@ -99,10 +99,10 @@ const NOT_REPEATED: Readonly<Record<string, string>> = {
 } satisfies Record<RecordFailure | 'no-record', string>
 
 /** What became of compiles that no build had asked for. */
-function usageRows(used: number, wastedMs: number): readonly (readonly TableCell[])[] {
+function usageRows(used: number, wastedMs: number, cause: 'saves' | 'guesses'): readonly (readonly TableCell[])[] {
   return [
     ['  used by builds', String(used)],
-    ['  CPU time wasted', elapsed(wastedMs)],
+    [`  CPU time wasted on ${cause}`, elapsed(wastedMs)],
   ]
 }
 

@@ -138,7 +138,9 @@ function longCompile({ timeline: { compiled }, slots }: Facts): readonly Change[
   if (longest === undefined) return []
   const others = compiled.filter((each) => each !== longest).sort((a, b) => a.runMs - b.runMs)
   const typicalMs = others[Math.floor(others.length / 2)]?.runMs ?? 0
-  const gainMs = Math.min(longest.aloneMs, longest.runMs - typicalMs) * (1 - 1 / slots)
+  // The rest of a remote compile's time is not the source's fault.
+  const { compileMs = longest.runMs } = longest.call.phases
+  const gainMs = Math.min(longest.aloneMs, Math.min(compileMs, longest.runMs) - typicalMs) * (1 - 1 / slots)
   const why = `the build waited ${seconds(longest.aloneMs)} for ${longest.call.subject} alone`
   return [
     {
@@ -204,7 +206,7 @@ function keptLocal(facts: Facts): readonly Change[] {
   const { tool } = parseSubject(largest(timeline.compiled, ({ shareMs }) => shareMs)?.call.subject ?? '')
   const slots = tool === DEFAULT_TOOL ? facts.slots : Math.min(facts.slots, jobLimit(facts))
   return local
-    .filter(({ remedy }) => !remedy.startsWith('No action needed'))
+    .filter(({ code, remedy }) => code !== 'remote-failed' && !remedy.startsWith('No action needed'))
     .map(({ count, why, remedy, shareMs, longestMs }) => {
       const gainMs = Math.min(shareMs * (1 - ownSlots / slots), shareMs - longestMs)
       return { code: 'local-compiles', gainMs, why: `${compiles(count)} could not use other machines (${why})`, remedy }

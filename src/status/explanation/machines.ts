@@ -55,13 +55,15 @@ export function machinesOf(build: RecordedBuild, timeline: Timeline, local: read
     const forOthers = Math.max(0, running - used)
     const kept = isSelf ? [] : local.filter(({ code }) => code !== 'peers-busy' || own.length === 0)
     const keptMs = sumOf(kept, ({ shareMs }) => shareMs)
+    const failedMs = sumOf(kept, ({ code, shareMs }) => (code === 'remote-failed' ? shareMs : 0))
     const unusedMs = Math.max(0, compiledMs - busy * wallMs)
     const taken = (cores: number) => Math.min(unusedMs, (compiledMs * cores) / Math.max(1, slots))
     const restMs = unusedMs - keptMs - taken(load + forOthers)
     const idleMsByCause: readonly (readonly [number, string])[] = [
       [wallMs - time.compilesMs, 'the build was not compiling'],
       [time.compilesMs - compiledMs, 'results came from the cache'],
-      [keptMs, `compiles stayed on ${self.name}`],
+      [keptMs - failedMs, `compiles stayed on ${self.name}`],
+      [failedMs, `compiles failed, and were repeated on ${self.name}`],
       [taken(load), 'other programs used its cores'],
       [taken(forOthers), 'it worked for other builds'],
       [Math.min(restMs, scarceMs), scarce],

@@ -30,7 +30,7 @@ test('compiles ahead are listed only if there were any', () => {
   const ahead = { compiles: 12, used: 9, vainMs: 3_400 }
   assert.equal(line({ ahead }, 'compiled ahead'), 'compiled ahead | 12')
   assert.equal(line({ ahead }, '  used'), '  used by builds | 9')
-  assert.equal(line({ ahead }, '  CPU'), '  CPU time wasted | 3.4 s')
+  assert.equal(line({ ahead }, '  CPU'), '  CPU time wasted on saves | 3.4 s')
   assert.equal(line({ ahead: {} }, 'compiled ahead'), undefined)
 })
 
