@@ -13,11 +13,13 @@
 #include "user-path.h"
 #include "wrapper-record.h"
 
-/* Whether the file is this executable: a manual link to the launcher, which has no wrapper record. */
-static bool is_own(const struct stat *file) {
+/* Whether the file is a user's link to this executable or to bin/hgbuild. Such a link has no wrapper record. */
+static bool is_own(const char *path, const struct stat *file) {
   static struct stat own;
   if (own.st_ino == 0) stat(own_path(), &own);
-  return own.st_ino == file->st_ino && own.st_dev == file->st_dev;
+  if (own.st_ino == file->st_ino && own.st_dev == file->st_dev) return true;
+  char real[PATH_MAX];
+  return realpath(path, real) != NULL && strcmp(base_name(real), "hgbuild") == 0;
 }
 
 static bool same_file(const char *path, const struct stat *file) {
@@ -49,7 +51,7 @@ static bool is_program(const char *path, struct stat *file) {
  */
 static char *compiler_at(char *program, const char *name, struct stat *file) {
   char *real = wrapped_compiler(program, name);
-  if (real == NULL) return is_own(file) ? NULL : program;
+  if (real == NULL) return is_own(program, file) ? NULL : program;
   return is_program(real, file) ? real : NULL;
 }
 
@@ -113,7 +115,7 @@ char *find_compiler(const char *called_as) {
   if (name != called_as) {
     struct stat file;
     wrapped = wrapped_compiler(called_as, name);
-    if (wrapped == NULL && stat(called_as, &file) == 0 && !is_own(&file)) return absolute(text("%s", called_as));
+    if (wrapped == NULL && stat(called_as, &file) == 0 && !is_own(called_as, &file)) return absolute(text("%s", called_as));
     /* A wrapper in the recursion guard found us while searching PATH for the next compiler; do not return to it. */
     if (wrapped != NULL && !(stat(wrapped, &file) == 0 && in_recursion_guard(&file))) return wrapped;
   }

@@ -33,7 +33,9 @@ export function compilerAt(program: string, launcher: string | undefined): strin
   const compiler = wrappedCompiler(program)
   if (compiler !== undefined) return isProgram(compiler) ? compiler : undefined
   if (isOtherProgram(program)) return undefined
-  return launcher !== undefined && realpathSync.native(program) === realpathSync.native(launcher) ? undefined : program
+  const real = realpathSync.native(program)
+  const isOurs = basename(real) === 'hgbuild' || (launcher !== undefined && real === realpathSync.native(launcher))
+  return isOurs ? undefined : program
 }
 
 /**
