@@ -1,4 +1,5 @@
 import type { Command, CommandSections } from './command.ts'
+import { builds } from './commands/builds.ts'
 import { cacheClear, cacheStats, cacheVerify } from './commands/cache.ts'
 import { cacheExport, cacheImport } from './commands/cache-archive.ts'
 import { cacheFlush } from './commands/cache-flush.ts'
@@ -6,6 +7,7 @@ import { cacheShare } from './commands/cache-share.ts'
 import { completionOf } from './commands/completion.ts'
 import { configGet, configList, configSet, configUnset } from './commands/config.ts'
 import { doctor } from './commands/doctor.ts'
+import { headers } from './commands/headers.ts'
 import { jobs } from './commands/jobs.ts'
 import { localOnlyOff, localOnlyOn, localOnlyStatus } from './commands/local-only.ts'
 import { meshInvite } from './commands/mesh-invite.ts'
@@ -23,6 +25,7 @@ import { peerBlock, peerUnblock } from './commands/peer.ts'
 import { peers } from './commands/peers.ts'
 import { selftest } from './commands/selftest.ts'
 import { serviceInstall, serviceRemove, serviceStatus } from './commands/service.ts'
+import { shellInit } from './commands/shell-init.ts'
 import { statsCommand } from './commands/stats.ts'
 import { toolchains } from './commands/toolchains.ts'
 import { top } from './commands/top.ts'
@@ -44,8 +47,8 @@ export const SECTIONS: CommandSections = {
     serviceRemove,
     serviceStatus,
   ],
-  'See what happens': [peers, top, watch, statsCommand, jobs, toolchains],
-  'Find a problem': [why, doctor, selftest],
+  'See what happens': [peers, top, watch, statsCommand, builds, jobs, toolchains],
+  'Find a problem': [why, headers, doctor, selftest],
   'Manage the cache': [cacheStats, cacheVerify, cacheClear, cacheFlush, cacheExport, cacheImport, cacheShare],
   'Choose who takes part': [
     meshInvite,
@@ -58,7 +61,15 @@ export const SECTIONS: CommandSections = {
     network,
   ],
   'Keep a project private': [localOnlyOn, localOnlyOff, localOnlyStatus],
-  'Set up this machine': [configSet, configGet, configUnset, configList, completionOf(() => COMMANDS), uninstall],
+  'Set up this machine': [
+    shellInit,
+    configSet,
+    configGet,
+    configUnset,
+    configList,
+    completionOf(() => COMMANDS),
+    uninstall,
+  ],
 }
 
 /** All `hg` commands, in the order in which the help lists them. */

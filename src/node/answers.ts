@@ -16,7 +16,9 @@ import type { AheadStatus } from '../status/ahead-status.ts'
 import { progressOf } from '../status/build-progress.ts'
 import { cacheStatus } from '../status/cache-listing.ts'
 import type { UnidentifiedList } from '../status/compiler-listing.ts'
+import { describeHeader, rankHeaders } from '../status/header-costs.ts'
 import type { BuildRecorder } from '../status/history/build-recorder.ts'
+import { BUILDS_LISTED_MAX } from '../status/history/builds.ts'
 import type { History } from '../status/history/history.ts'
 import { JOBS_LISTED_MAX, type LastCall, stats } from '../status/job-listing.ts'
 import type { LostPeers } from '../status/lost-peers.ts'
@@ -121,7 +123,10 @@ export function answers({
       report((args) => history.jobsSince(0, Math.min(wholeNumber(args, 'last') ?? JOBS_LISTED_MAX, JOBS_LISTED_MAX))),
     ],
     ['last-compile', report((args) => lastCall(text(args, 'source') ?? ''))],
-    ['explain-build', report(() => recorder.explainLast())],
+    ['explain-build', report((args) => recorder.explainLast(wholeNumber(args, 'number')))],
+    ['builds', report((args) => history.numberedBuilds(Math.min(wholeNumber(args, 'last') ?? 1, BUILDS_LISTED_MAX)))],
+    ['headers', report((args) => rankHeaders({ history, memory: ahead?.memory }, text(args, 'folder')))],
+    ['header', report((args) => describeHeader({ history, memory: ahead?.memory }, text(args, 'header') ?? ''))],
     ['activity', (args) => activity.since(wholeNumber(args, 'since') ?? 0)],
     ['build', report((args) => history.build(text(args, 'build') ?? '') ?? null)],
     ['build-jobs', report((args) => history.jobsOf(text(args, 'build') ?? '', JOBS_LISTED_MAX))],

@@ -63,7 +63,7 @@ export interface AheadParts {
 export interface AheadPart {
   readonly ahead: Ahead
   readonly builds: BuildsUnderWay
-  readonly memory: Pick<BuildMemory, 'named' | 'below' | 'reads'>
+  readonly memory: Pick<BuildMemory, 'named' | 'below' | 'reads' | 'pastReads'>
   readonly news: AheadNews
   readonly watches: Pick<Watches, 'size' | 'refused'>
 }

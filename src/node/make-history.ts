@@ -58,6 +58,7 @@ export interface ActivityParts {
 export interface Activities {
   readonly forUser: MeshActivity
   readonly forPages: MeshActivity
+  readonly isPageLocal: boolean
 }
 
 /** Serves this node's build activity to peers, except what is private, and returns clients for theirs. */
@@ -96,5 +97,5 @@ export function shareActivity(
     activityOf({ history, running, commands: ({ id }) => listedCommands(history.commands.of(id)) }),
   )
   const isPageLocal = settings.httpHost === 'localhost' || isLoopback(settings.httpHost)
-  return { forUser, forPages: isPageLocal ? forUser : client(shared) }
+  return { forUser, forPages: isPageLocal ? forUser : client(shared), isPageLocal }
 }

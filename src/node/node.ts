@@ -335,8 +335,9 @@ async function startParts(
     used: () => {
       entriesUsedAt = clock.now()
     },
-    activity: activity.forPages,
+    activity,
     lost,
+    headers: { history, memory: ahead?.memory },
     metrics: {
       totals: jobs.totals,
       sampling,

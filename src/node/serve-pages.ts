@@ -7,15 +7,17 @@ import type { Coordinator } from '../scheduler/peers/election.ts'
 import { activityPages } from '../status/activity-pages.ts'
 import { type MeshPage, meshPage, statusHandler } from '../status/forward.ts'
 import { gateway } from '../status/gateway/gateway.ts'
+import type { HeaderCostsComponents } from '../status/header-costs.ts'
+import { headersPage } from '../status/headers-page.ts'
 import { startStatusServer } from '../status/http.ts'
 import { LiveFeed } from '../status/live-feed.ts'
 import type { LostPeers } from '../status/lost-peers.ts'
-import type { MeshActivity } from '../status/mesh-activity.ts'
 import type { MetricsComponents } from '../status/metrics.ts'
 import { metricsPage } from '../status/metrics-page.ts'
 import { pageFiles } from '../status/page-files.ts'
 import type { OwnPages } from '../status/pages.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
+import type { Activities } from './make-history.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { ensureHttpToken } from './settings/http-token.ts'
 
@@ -25,8 +27,9 @@ export interface PagesParts {
   readonly coordinator: Coordinator
   readonly own: OwnPages
   readonly entries: MeshEntries
-  readonly activity: MeshActivity
+  readonly activity: Pick<Activities, 'forPages' | 'isPageLocal'>
   readonly lost: Pick<LostPeers, 'missing'>
+  readonly headers: HeaderCostsComponents
   readonly metrics: MetricsComponents
   /** Directory of the built web page. */
   readonly pageFolder: string
@@ -39,14 +42,16 @@ export async function servePages(
   { clock, random, log, settings, stateDirectory, version, stops }: NodeBasics,
   parts: PagesParts,
 ): Promise<number> {
-  const { mesh, sessions, coordinator, own, entries, used, activity, metrics, pageFolder } = parts
+  const { mesh, sessions, coordinator, own, entries, used, metrics, pageFolder } = parts
+  const { forPages: activity, isPageLocal } = parts.activity
   mesh.handle(STATUS_PROTOCOL, statusHandler({ clock, own }))
   const other = () => (coordinator.serving ? undefined : coordinator.current)
   const page = (path: keyof OwnPages): Promise<MeshPage> =>
     meshPage({ clock, log, sessions, own, coordinator: other }, path)
   const feed = new LiveFeed({ clock, activity, nodes: own['/workers'], lost: () => parts.lost.missing() })
   stops.add(() => feed.stop())
-  const forPeople = [pageFiles(pageFolder), activityPages({ clock, activity, feed }), metricsPage(metrics)]
+  const headers = headersPage(isPageLocal ? parts.headers : undefined)
+  const forPeople = [pageFiles(pageFolder), activityPages({ clock, activity, feed }), metricsPage(metrics), headers]
   const forTools = settings.cacheHttp === 'off' ? [] : [gateway({ entries, used }, { audience: settings.cacheHttp })]
   const also = [...forPeople, ...forTools]
   const access = { token: await ensureHttpToken(random, stateDirectory), isOwnConnection }

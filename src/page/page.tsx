@@ -6,6 +6,7 @@ import { BuildView } from './build-page.tsx'
 import { Builds } from './builds.tsx'
 import { CompileView } from './compile-page.tsx'
 import { Gains } from './gains.tsx'
+import { Headers } from './headers.tsx'
 import { counted } from './labels.ts'
 import { Machines } from './machines.tsx'
 import { type MeshView, NOTHING_YET, withNews } from './store.ts'
@@ -92,6 +93,7 @@ function View({ mesh, path }: { readonly mesh: MeshView; readonly path: string }
       <Timeline mesh={mesh} />
       <Machines mesh={mesh} />
       <Builds mesh={mesh} />
+      <Headers mesh={mesh} />
       <Gains mesh={mesh} />
     </>
   )

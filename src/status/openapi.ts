@@ -4,6 +4,7 @@ import { ACTIVITY_JOBS_MAX } from '../base/limits/limits.ts'
 import { isBuildDetails, isJobDetails, isMeshBuilds, isMeshJobs } from './activity.ts'
 import { isBuildCommands } from './command-listing.ts'
 import { isExplanation } from './explanation/explanation.ts'
+import { isHeaderCostList } from './header-listing.ts'
 import { isBuildStatus } from './history/builds.ts'
 import { isJobStatus } from './job-listing.ts'
 import { isLiveNews } from './live-feed.ts'
@@ -52,6 +53,7 @@ export const HTTP_PATHS: Readonly<Record<string, PathFacts>> = {
     body: isBuildDetails,
     parameters: [inPath('id', 'From `/builds`')],
   },
+  '/headers': { summary: 'The headers whose changes cost this node’s builds most', body: isHeaderCostList },
   '/events': {
     summary: 'Mesh activity as server-sent events, one `Event` per second; the first covers the last hour',
     type: 'text/event-stream',

@@ -47,7 +47,7 @@ test('the responses of a node fit its OpenAPI description, and have no other fie
     return body
   }
 
-  for (const route of ['/', '/healthz', '/status', '/workers', '/events', '/metrics', '/openapi.json'])
+  for (const route of ['/', '/healthz', '/status', '/workers', '/headers', '/events', '/metrics', '/openapi.json'])
     await check(route)
   const jobs: readonly { id: number; peer: string | null; cache: string | null }[] = await check('/jobs')
   assert.deepEqual(

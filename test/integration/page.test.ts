@@ -174,6 +174,15 @@ suite('the page of a mesh', { skip: existsSync(CHROMIUM) ? false : 'there is no 
     }
   })
 
+  test('lists the headers whose changes have caused compiles', async () => {
+    const header = { path: '/project/all.h', changes: 2, compiles: 9, spentMs: 4_000, readers: 5, readersMs: 2_000 }
+    const page = await openWith(360, '', { '/headers': [header, { ...header, path: '/project/still.h', changes: 0 }] })
+    await says(page, 'all.h')
+    assert.equal(await page.getByText('still.h').count(), 0)
+    assert.equal(await page.evaluate('document.documentElement.scrollWidth > innerWidth'), false)
+    await page.close()
+  })
+
   test('leads to each compile by keyboard', async () => {
     const page = await open(named('desk'), DEVICES[0])
     await says(page, '4 machines')

@@ -11,6 +11,7 @@ import {
   slotsText,
   TIME_PARTS,
 } from '../../status/explanation/explanation.ts'
+import { isNumberedBuildList } from '../../status/history/builds.ts'
 import { isJobList } from '../../status/job-listing.ts'
 import type { CommandCall, Context } from '../command.ts'
 import { CommandError, EXIT, type ExitCode, noNode } from '../exit-codes.ts'
@@ -21,10 +22,16 @@ import { counted, cut, dayAndTime, elapsed, wrap } from '../terminal/wording.ts'
 /** A build may have 100,000 calls, which a slow machine takes a while to read. */
 const ANSWER_MAX_MS = 60_000
 
-/** `hg why` without a file. */
-export async function whyBuild({ flags }: CommandCall, { ask, clock, env, terminal }: Context): Promise<ExitCode> {
-  const explained = await ask('explain-build', nullable(isExplainedBuild), undefined, ANSWER_MAX_MS)
+/** `hg why` for the build with this number, or for the last one. */
+export async function whyBuild(
+  { flags }: CommandCall,
+  { ask, clock, env, terminal }: Context,
+  number?: number,
+): Promise<ExitCode> {
+  const explained = await ask('explain-build', nullable(isExplainedBuild), number && { number }, ANSWER_MAX_MS)
   if (explained === undefined) throw noNode()
+  if (explained === null && number !== undefined)
+    throw new CommandError(EXIT.failed, `no build with the number ${number} has ended`, '`hg builds` lists the builds')
   if (explained === null) {
     throw new CommandError(
       EXIT.failed,
@@ -38,7 +45,11 @@ export async function whyBuild({ flags }: CommandCall, { ask, clock, env, termin
       ? `${JSON.stringify(explained)}\n`
       : buildText(explained, clock.wallTime(), columns, paintFor(columns, env)),
   )
-  const [last] = flags.json === true ? [] : ((await ask('jobs', isJobList, { last: 1 })) ?? [])
+  if (flags.json === true || number !== undefined) return EXIT.ok
+  const [latest] = (await ask('builds', isNumberedBuildList, { last: 1 })) ?? []
+  if (latest?.endedAt && latest.id !== explained.build.id && latest.compiles === 0)
+    terminal.err(`a later command compiled nothing; \`hg why ${latest.number}\` explains that one\n`)
+  const [last] = (await ask('jobs', isJobList, { last: 1 })) ?? []
   if (last?.compile && last.build === null && last.startedAt > explained.build.startedAt) {
     const name = printable(last.subject)
     terminal.err(`${name} was compiled since then, outside a build; \`hg why ${name}\` explains that compile\n`)

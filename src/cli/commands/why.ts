@@ -15,6 +15,7 @@ import { type Command, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { dayAndTime, elapsed } from '../terminal/wording.ts'
+import { findHeader, headerText } from './headers.ts'
 import { whyBuild } from './why-build.ts'
 
 /** Nobody waits for an edit that compiles sooner. */
@@ -24,14 +25,16 @@ const isSentGuess = fields<SentGuess>({ peer: text, at: number })
 
 export const why: Command = {
   words: ['why'],
-  summary: 'explain the last build’s duration, or where a file was compiled and why',
-  argument: '[FILE]',
+  summary: 'explain a build’s duration, or where a file was compiled and why',
+  argument: '[FILE|NUMBER]',
+  notes: 'By default, it explains the last build. `hg builds` lists the numbers of the others.',
   flags: [JSON_FLAG],
   run: async (call, context) => {
     const { argument, flags } = call
     const { ask, clock, cwd, env, terminal } = context
     if (argument === undefined) return whyBuild(call, context)
     const path = resolveUserPath(cwd, argument)
+    if (/^[1-9]\d{0,14}$/.test(argument) && !existsSync(path)) return whyBuild(call, context, Number(argument))
     const lastCall = (source: string) => ask('last-compile', nullable(isLastCall), { source })
     const exact = await lastCall(path)
     if (exact === undefined) throw noNode()
@@ -41,6 +44,16 @@ export const why: Command = {
     const job = isSearch ? namesake : exact
     const lastGuess = (source: string) => ask('last-guess', nullable(isSentGuess), source)
     const guess = await lastGuess(job?.path ?? (isSearch ? argument : path))
+    const header = job || guess ? null : await findHeader(context, argument)
+    if (header !== null) {
+      const paint = paintFor(terminal.columns, env)
+      terminal.out(
+        flags.json === true
+          ? `${JSON.stringify({ job: null, guess: null, ...header })}\n`
+          : headerText(header, cwd, paint),
+      )
+      return EXIT.ok
+    }
     if (!job && !guess) {
       if (/(?<!\b(?:lib|main|build))\.rs$/.test(argument))
         throw new CommandError(

@@ -23,7 +23,7 @@ import { nulSeparated, type Tables } from '../../base/state/tables.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import type { EarlierCompile } from '../speculation/earlier-compiles.ts'
-import type { Affected, PastCompile, RecalledHello } from './past-compile.ts'
+import type { Affected, PastCompile, PastReads, RecalledHello } from './past-compile.ts'
 
 export interface BuildMemoryComponents {
   readonly clock: Clock
@@ -166,6 +166,20 @@ export class BuildMemory {
       toolchain: String(row['toolchain']) as ToolchainId,
       hello,
       reads: (path) => files.includes(this.#files.get(path) ?? 0),
+    }
+  }
+
+  /** What all past compiles have read of the projects' own files. */
+  pastReads(): PastReads {
+    this.write()
+    const rows = this.#finishForgetting() ? this.#statements.all('SELECT source, cost_ms, reads FROM recipes') : []
+    return {
+      paths: new Map(this.#files.entries().map(([path, id]) => [id, path])),
+      compiles: rows.map((row) => ({
+        source: String(row['source']),
+        costMs: Number(row['cost_ms']),
+        files: numbersIn(row['reads']),
+      })),
     }
   }
 

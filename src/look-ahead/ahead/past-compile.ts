@@ -27,3 +27,9 @@ export interface Affected {
   /** The saved files that it reads. */
   readonly saved: readonly string[]
 }
+
+/** The files that past compiles have read, as ids. Each compile's source comes first. */
+export interface PastReads {
+  readonly paths: ReadonlyMap<number, string>
+  readonly compiles: readonly { readonly source: string; readonly costMs: number; readonly files: Uint32Array }[]
+}

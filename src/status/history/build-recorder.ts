@@ -77,10 +77,10 @@ export class BuildRecorder {
     })
   }
 
-  /** Explains the build that ended last. */
-  explainLast(): ExplainedBuild | null {
+  /** Explains the build with this number, or else the last one that had work to do. */
+  explainLast(number?: number): ExplainedBuild | null {
     if (!this.#isIdeBusy()) this.#endIdeBuild()
-    const build = this.#components.history.lastBuild()
+    const build = this.#components.history.buildToExplain(number)
     const explanation = build && this.explain(build)
     const commands = build && listedCommands(this.#components.history.commands.of(build.id))
     return build && explanation ? { build, explanation, ...(commands && { commands }) } : null

@@ -1,4 +1,4 @@
-import { added, counts, fields, nullable, number, type Shaped, text } from '../../base/data/shape.ts'
+import { added, both, counts, fields, list, nullable, number, type Shaped, text } from '../../base/data/shape.ts'
 
 /** One run of `hgbuild`. */
 export const isBuildStatus = fields({
@@ -28,6 +28,13 @@ export const isBuildStatus = fields({
   listed: added(number),
 })
 export type BuildStatus = Shaped<typeof isBuildStatus>
+
+export const BUILDS_LISTED_MAX = 1_000
+
+/** A build as `hg builds` lists it. Its number counts the builds of its own node. */
+const isNumberedBuild = both(fields({ number }), isBuildStatus)
+export type NumberedBuild = Shaped<typeof isNumberedBuild>
+export const isNumberedBuildList = list(isNumberedBuild, BUILDS_LISTED_MAX)
 
 type Earlier = Pick<BuildStatus, 'command' | 'compiles'> & { readonly ms: number }
 

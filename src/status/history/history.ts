@@ -15,12 +15,14 @@ import { isWatchedPeers, type RecordedBuild } from '../explanation/recorded-buil
 import { isJobStatus, type JobStatus, type Stats } from '../job-listing.ts'
 import type { ProducedObject } from '../verification.ts'
 import { type BuildSums, BuildSumsCache, selectSums } from './build-sums.ts'
-import { type BuildStatus, expectedOf, isBuildStatus } from './builds.ts'
+import { type BuildStatus, expectedOf, isBuildStatus, type NumberedBuild } from './builds.ts'
 import { CommandHistory } from './command-history.ts'
 import { type Amount, countsOf, dayOf, statsOf, summed } from './day-counts.ts'
+import { type HeaderChanges, selectHeaderChanges } from './header-changes.ts'
 import { insertJob } from './insert-job.ts'
 import { JobFolders } from './job-folders.ts'
 import { fromJson, numberOrNull, textOrNull, toJob, toRecordedCall } from './job-rows.ts'
+import { selectLastBuild } from './last-build.ts'
 import { selectLastJob } from './last-job.ts'
 import { selectProduced } from './produced-objects.ts'
 import { pruneHistory } from './prune-history.ts'
@@ -186,12 +188,26 @@ export class History {
     this.commands.buildEnded(id)
   }
 
-  /** The build that ended last. */
-  lastBuild(): BuildStatus | undefined {
+  /** The build with this number, or else the last one that had work to do. */
+  buildToExplain(number?: number): BuildStatus | undefined {
     this.write()
-    return this.#builds(
-      this.#tables.all('SELECT * FROM builds WHERE ended_at NOT NULL ORDER BY ended_at DESC LIMIT 1'),
-    )[0]
+    const row =
+      number === undefined
+        ? selectLastBuild(this.#tables, (build) => this.commands.of(build) !== undefined)
+        : this.#tables.all('SELECT * FROM builds WHERE rowid = ?', number)[0]
+    return row && this.#builds([row])[0]
+  }
+
+  /** The latest `max` builds, oldest first. */
+  numberedBuilds(max: number): readonly NumberedBuild[] {
+    this.write()
+    const rows = this.#tables.all('SELECT rowid AS number, * FROM builds ORDER BY rowid DESC LIMIT ?', max).toReversed()
+    return this.#builds(rows).map((build, at) => ({ number: Number(rows[at]?.['number']), ...build }))
+  }
+
+  headerChanges(): readonly HeaderChanges[] {
+    this.write()
+    return selectHeaderChanges(this.#tables)
   }
 
   /** What is needed to explain a build. */

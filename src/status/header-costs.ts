@@ -1,0 +1,85 @@
+import { isBelow } from '../base/paths/is-below.ts'
+import type { BuildMemory } from '../look-ahead/ahead/build-memory.ts'
+import type { PastReads } from '../look-ahead/ahead/past-compile.ts'
+import { includeChains } from '../tools/cc/includes/include-chains.ts'
+import {
+  CHAINS_LISTED_MAX,
+  HEADERS_LISTED_MAX,
+  type HeaderCost,
+  type HeaderDetails,
+  type IncludeChain,
+} from './header-listing.ts'
+import type { History } from './history/history.ts'
+
+export interface HeaderCostsComponents {
+  readonly history: Pick<History, 'headerChanges'>
+  /** Undefined if the node does not remember which files its compiles read. */
+  readonly memory: Pick<BuildMemory, 'pastReads'> | undefined
+}
+
+/** Following the includes of more sources would hold up the node. */
+const FOLLOWED_SOURCES_MAX = 500
+
+const NO_READS: PastReads = { paths: new Map(), compiles: [] }
+
+/** The headers in `folder`, or all of them. Those whose changes have cost most come first, and then those that would. */
+export function rankHeaders({ history, memory }: HeaderCostsComponents, folder?: string): readonly HeaderCost[] {
+  return [...costsOf(history, memory?.pastReads() ?? NO_READS).values()]
+    .filter(({ path }) => folder === undefined || isBelow(path, folder))
+    .sort((a, b) => b.spentMs - a.spentMs || b.readersMs - a.readersMs || (a.path < b.path ? -1 : 1))
+    .slice(0, HEADERS_LISTED_MAX)
+}
+
+/** A header is named by its real path, or by the end of it. Null if no recent compile has read it. */
+export function describeHeader({ history, memory }: HeaderCostsComponents, name: string): HeaderDetails | null {
+  const reads = memory?.pastReads() ?? NO_READS
+  const costs = costsOf(history, reads)
+  const header = costs.get(name) ?? costs.values().find(({ path }) => path.endsWith(`/${name}`))
+  return header === undefined ? null : { header, chains: chainsTo(header.path, reads) }
+}
+
+function costsOf(
+  history: HeaderCostsComponents['history'],
+  { paths, compiles }: PastReads,
+): ReadonlyMap<string, HeaderCost> {
+  const size = paths.keys().reduce((last, id) => Math.max(last, id), 0) + 1
+  const [counts, times] = [new Uint32Array(size), new Float64Array(size)]
+  for (const { source, costMs, files } of compiles) {
+    for (const id of files.subarray(paths.get(files[0] ?? 0) === source ? 1 : 0)) {
+      counts[id] = (counts[id] ?? 0) + 1
+      times[id] = (times[id] ?? 0) + costMs
+    }
+  }
+  const costs = new Map<string, HeaderCost>()
+  for (const [id, path] of paths) {
+    const [readers = 0, readersMs = 0] = [counts[id], times[id]]
+    if (readers > 0) costs.set(path, { path, changes: 0, compiles: 0, spentMs: 0, readers, readersMs })
+  }
+  for (const changes of history.headerChanges())
+    costs.set(changes.path, { readers: 0, readersMs: 0, ...costs.get(changes.path), ...changes })
+  return costs
+}
+
+function chainsTo(header: string, { paths, compiles }: PastReads): readonly IncludeChain[] {
+  const [id = -1] = paths.entries().find(([, path]) => path === header) ?? []
+  const chainOf = includeChains(header)
+  const followed = compiles
+    .filter(({ files }) => files.includes(id))
+    .sort((a, b) => b.costMs - a.costMs)
+    .slice(0, FOLLOWED_SOURCES_MAX)
+    .flatMap(({ source, costMs, files }) => {
+      const through = chainOf(
+        source,
+        [...files].flatMap((each) => paths.get(each) ?? []),
+      )
+      return through === undefined ? [] : { source, costMs, through }
+    })
+  const groups = Map.groupBy(followed, ({ through }) => through.join('\0'))
+  const chains = groups.values().map((all) => ({
+    through: all[0]?.through ?? [],
+    sources: all.length,
+    costMs: all.reduce((sum, { costMs }) => sum + costMs, 0),
+    example: all[0]?.source ?? '',
+  }))
+  return [...chains].sort((a, b) => b.costMs - a.costMs).slice(0, CHAINS_LISTED_MAX)
+}
