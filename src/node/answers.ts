@@ -25,6 +25,7 @@ import type { LostPeers } from '../status/lost-peers.ts'
 import type { MeshActivity } from '../status/mesh-activity.ts'
 import { buildSummary, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
 import type { ToolClient } from '../tools/definition.ts'
+import { TOOLS } from '../tools/registry.ts'
 
 import type { AheadPart } from './make-ahead.ts'
 import type { Compilers } from './make-compilers.ts'
@@ -126,7 +127,10 @@ export function answers({
     ['explain-build', report((args) => recorder.explainLast(wholeNumber(args, 'number')))],
     ['builds', report((args) => history.numberedBuilds(Math.min(wholeNumber(args, 'last') ?? 1, BUILDS_LISTED_MAX)))],
     ['headers', report((args) => rankHeaders({ history, memory: ahead?.memory }, text(args, 'folder')))],
-    ['header', report((args) => describeHeader({ history, memory: ahead?.memory }, text(args, 'header') ?? ''))],
+    [
+      'header',
+      report((args) => describeHeader({ history, memory: ahead?.memory }, includesIn, text(args, 'header') ?? '')),
+    ],
     ['activity', (args) => activity.since(wholeNumber(args, 'since') ?? 0)],
     ['build', report((args) => history.build(text(args, 'build') ?? '') ?? null)],
     ['build-jobs', report((args) => history.jobsOf(text(args, 'build') ?? '', JOBS_LISTED_MAX))],
@@ -273,4 +277,8 @@ async function directoryRefusal(clock: Clock, directory: string): Promise<string
   } catch (error) {
     return errnoOf(error) || 'no answer from the system'
   }
+}
+
+function includesIn(path: string): readonly string[] {
+  return Object.values(TOOLS).flatMap((tool) => tool.includesIn?.(path) ?? [])
 }

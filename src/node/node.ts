@@ -368,15 +368,8 @@ async function startParts(
   stops.add(compilers.cancelProbes)
   stops.add(() => ending.resolve('done'))
   const endWhenIdle = (idleMs: number, how: NodeEnding) => {
-    const idle = untilIdle(
-      {
-        clock,
-        busy,
-        usedAt: () => Math.max(entriesUsedAt, repeatedAt(), membership.invitedAt, ahead?.ahead.savedAt ?? 0),
-      },
-      idleMs,
-      stopping.signal,
-    )
+    const usedAt = () => Math.max(entriesUsedAt, repeatedAt(), membership.invitedAt, ahead?.ahead.savedAt ?? 0)
+    const idle = untilIdle({ clock, busy, usedAt }, idleMs, stopping.signal)
     idle.then(() => ending.resolve(how), ending.reject)
   }
   if (settings.idleExitMs > 0) endWhenIdle(settings.idleExitMs, 'done')

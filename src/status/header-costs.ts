@@ -1,7 +1,6 @@
 import { isBelow } from '../base/paths/is-below.ts'
 import type { BuildMemory } from '../look-ahead/ahead/build-memory.ts'
 import type { PastReads } from '../look-ahead/ahead/past-compile.ts'
-import { includeChains } from '../tools/cc/includes/include-chains.ts'
 import {
   CHAINS_LISTED_MAX,
   HEADERS_LISTED_MAX,
@@ -10,6 +9,7 @@ import {
   type IncludeChain,
 } from './header-listing.ts'
 import type { History } from './history/history.ts'
+import { type IncludesIn, includeChains } from './include-chains.ts'
 
 export interface HeaderCostsComponents {
   readonly history: Pick<History, 'headerChanges'>
@@ -31,11 +31,15 @@ export function rankHeaders({ history, memory }: HeaderCostsComponents, folder?:
 }
 
 /** A header is named by its real path, or by the end of it. Null if no recent compile has read it. */
-export function describeHeader({ history, memory }: HeaderCostsComponents, name: string): HeaderDetails | null {
+export function describeHeader(
+  { history, memory }: HeaderCostsComponents,
+  includesIn: IncludesIn,
+  name: string,
+): HeaderDetails | null {
   const reads = memory?.pastReads() ?? NO_READS
   const costs = costsOf(history, reads)
   const header = costs.get(name) ?? costs.values().find(({ path }) => path.endsWith(`/${name}`))
-  return header === undefined ? null : { header, chains: chainsTo(header.path, reads) }
+  return header === undefined ? null : { header, chains: chainsTo(includesIn, header.path, reads) }
 }
 
 function costsOf(
@@ -60,9 +64,9 @@ function costsOf(
   return costs
 }
 
-function chainsTo(header: string, { paths, compiles }: PastReads): readonly IncludeChain[] {
+function chainsTo(includesIn: IncludesIn, header: string, { paths, compiles }: PastReads): readonly IncludeChain[] {
   const [id = -1] = paths.entries().find(([, path]) => path === header) ?? []
-  const chainOf = includeChains(header)
+  const chainOf = includeChains(includesIn, header)
   const followed = compiles
     .filter(({ files }) => files.includes(id))
     .sort((a, b) => b.costMs - a.costMs)

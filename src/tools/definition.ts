@@ -39,6 +39,8 @@ export interface ToolDefinition {
   namedPaths(args: readonly string[]): NamedPaths
   /** The sources that a command line names, if they can be others than its subject. For reports only. */
   sourcesIn?(args: readonly string[]): readonly string[]
+  /** The names of the headers that a file includes, in any branch. For reports only. */
+  includesIn?(path: string): readonly string[]
   /** For a call of any tool that this tool's build has started. */
   readonly readsSecret?: ReadsSecret
   /** What `hg cache share` prints. Undefined if the directory has no project for this tool. */

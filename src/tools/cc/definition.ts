@@ -1,4 +1,5 @@
 import { allHomes } from '../../base/system/user-home.ts'
+import { disk } from '../../inputs/reads.ts'
 import type { ToolDefinition } from '../definition.ts'
 import { gccStylePaths } from '../shared/named-paths.ts'
 import { OBSERVER_CHECK } from '../shared/observed/observer-check.ts'
@@ -6,6 +7,7 @@ import { namedSources } from './calls/named-sources.ts'
 import { apparentReason } from './calls/parse-invocation.ts'
 import { SOURCE_EXTENSIONS } from './calls/source-language.ts'
 import { ccClient } from './client.ts'
+import { scanDirectives } from './includes/scan-directives.ts'
 import { untouched } from './plans/parsed-compile.ts'
 import { sharingSetup } from './sharing/setup.ts'
 import { condaFolders, versionedLlvmFolders } from './toolchain/compiler-folders.ts'
@@ -36,5 +38,6 @@ export const CC: ToolDefinition = {
   },
   namedPaths: gccStylePaths,
   sourcesIn: namedSources,
+  includesIn: (path) => scanDirectives(disk.read(path) ?? new Uint8Array()).requests.map(({ name }) => name),
   sharingSetup,
 }

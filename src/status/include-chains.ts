@@ -1,17 +1,18 @@
 import { posix } from 'node:path'
-import { disk } from '../../../inputs/reads.ts'
-import { scanDirectives } from './scan-directives.ts'
+
+/** The names in a file's `#include` directives. */
+export type IncludesIn = (path: string) => readonly string[]
 
 /**
  * Makes a function that finds the shortest chain of includes from a source to `header`, for people to read. It takes the
  * files that the compile has read in place of a search path, and returns those between the source and the header.
  */
-export function includeChains(header: string): (source: string, files: readonly string[]) => string[] | undefined {
+export function includeChains(
+  includesIn: IncludesIn,
+  header: string,
+): (source: string, files: readonly string[]) => string[] | undefined {
   const included = new Map<string, readonly string[]>()
-  const namesIn = (path: string) =>
-    included.getOrInsertComputed(path, () =>
-      scanDirectives(disk.read(path) ?? new Uint8Array()).requests.map(({ name }) => posix.normalize(name)),
-    )
+  const namesIn = (path: string) => included.getOrInsertComputed(path, () => includesIn(path).map(posix.normalize))
   return (source, files) => {
     const byName = Map.groupBy(files, (path) => posix.basename(path))
     const chains = new Map<string, string[]>([[source, []]])
