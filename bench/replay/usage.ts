@@ -12,7 +12,7 @@ const QUIET_STEP_MS = 250
 const QUIET_MS = TIMESTAMP_GRANULE_MS + QUIET_STEP_MS
 /** Of a core. An idle node's heartbeats take about a tenth of this. */
 const QUIET_SHARE = 0.05
-const QUIET_WAIT_MAX_MS = 60_000
+const QUIET_WAIT_MAX_MS = 180_000
 
 /**
  * Real CPU milliseconds so far: of the clients' and the workers' daemons, of the commands that have ended, and of all
@@ -49,7 +49,7 @@ export async function untilQuiet(machines: readonly Machine[]): Promise<void> {
   const usedMs = (pid: number) =>
     sum(threadsOf(pid).map((thread) => (isProfiler(pid, thread) ? 0 : threadMs(pid, thread))))
   for (let waitedMs = 0, quietMs = 0; pids.length > 0 && quietMs < QUIET_MS; waitedMs += QUIET_STEP_MS) {
-    if (waitedMs > QUIET_WAIT_MAX_MS) throw new Error('a daemon is still busy a minute after the build')
+    if (waitedMs > QUIET_WAIT_MAX_MS) throw new Error('a daemon is still busy three minutes after the build')
     const before = pids.map((pid) => ({ pid, ms: usedMs(pid) }))
     await sleep(QUIET_STEP_MS)
     const isQuiet = before.every(({ pid, ms }) => usedMs(pid) - ms < QUIET_SHARE * QUIET_STEP_MS)

@@ -431,8 +431,8 @@ export const TREES_REMEMBERED_MAX_BYTES = 80 * MIB
 export const TREES_REMEMBERED_MAX = 4_096
 /** With this much memory, more than small boards have, a node trades some of it for faster builds. */
 export const LARGE_MEMORY_MIN_BYTES = 6 * 1024 * MIB
-/** Results held in memory until the node is idle: enough for the longest configure scripts or a source directory. */
-export const DEFERRED_STORES_MAX = 2_000
+/** Results held in memory until the node is idle. Half of them suffice for the second keys of 3,000 compiles. */
+export const DEFERRED_STORES_MAX = 20_000
 /**
  * Memory for deferred results, in bytes and as a share of the machine's. A configure test takes 20 KiB, an object with
  * debug info about 300 KiB.
