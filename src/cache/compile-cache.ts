@@ -38,7 +38,8 @@ export interface LookupOptions {
 
 export interface CompileCacheComponents extends LargeOutputsComponents, StoreResultComponents {
   readonly log: Logger
-  readonly mesh: Pick<MeshCache, 'find' | 'look' | 'share' | 'repair' | 'end' | 'soleReplica'>
+  readonly mesh: Pick<MeshCache, 'find' | 'look' | 'share' | 'repair' | 'end' | 'soleReplica'> &
+    Partial<Pick<MeshCache, 'pauseDuring'>>
   readonly quiet: Pick<QuietTimes, 'wait'>
   /** The memory budget for deferred stores. */
   readonly laterMaxBytes: number
@@ -222,7 +223,9 @@ export class CompileCache {
   async flush(beforeEach?: () => Promise<void>): Promise<void> {
     this.#batcher.release()
     await this.#storing.ended()
-    await this.#deferred.flush(beforeEach)
+    const storing = this.#deferred.flush(beforeEach)
+    // The end of a build may wait for this, and replicating takes longer than storing.
+    await (beforeEach ? storing : (this.#components.mesh.pauseDuring?.(storing) ?? storing))
   }
 
   /**

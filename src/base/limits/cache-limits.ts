@@ -107,8 +107,8 @@ export const CACHE_GREET_AFTER_MS = 500
 export const CACHE_GREET_OTHERS_MAX = 12
 /** Timeout for offering and sending a result to a replica: enough for a large one over slow Wi-Fi. */
 export const CACHE_STORE_MS = 20_000
-/** Results queued for replication; any more are not replicated. A build produces at most a few hundred per second. */
-export const CACHE_SHARES_QUEUED_MAX = 2_048
+/** Results queued for replication; any more are not replicated. The deferred stores of a large build come all at once. */
+export const CACHE_SHARES_QUEUED_MAX = 16_384
 /** How long, and in how much memory, a worker keeps sent outputs for their replicas. After that, the client uploads them. */
 export const CACHE_RELAY_KEPT_MS = 20_000
 export const CACHE_RELAY_MAX_BYTES = 128 * MIB

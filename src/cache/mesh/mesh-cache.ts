@@ -159,6 +159,11 @@ export class MeshCache {
     return this.#shares.hasBacklog
   }
 
+  /** Offers nothing more to replicas until `work` has ended. */
+  pauseDuring(work: Promise<void>): Promise<void> {
+    return this.#shares.pauseDuring(work)
+  }
+
   /** Resolves when the queued results have been offered to their replicas, and their claims are released. */
   async flush(): Promise<void> {
     await this.#shares.flush()

@@ -7,6 +7,7 @@ export class ShareQueue<T> {
   /** Keys waiting for their turn. */
   readonly #waiting = new Map<ActionKey, T>()
   readonly #running = new Map<ActionKey, Promise<void>>()
+  readonly #pauses = new Set<Promise<unknown>>()
   readonly #stopping = new AbortController()
 
   /** `share` never rejects. */
@@ -31,9 +32,20 @@ export class ShareQueue<T> {
     return this.#waiting.has(key) || this.#running.has(key)
   }
 
+  /** Starts no further key until `work` has ended. */
+  async pauseDuring(work: Promise<void>): Promise<void> {
+    const pause = Promise.allSettled([work]).then(() => {
+      this.#pauses.delete(pause)
+      this.#next()
+    })
+    this.#pauses.add(pause)
+    await pause
+    await work
+  }
+
   /** Resolves when the queue is empty. */
   async flush(): Promise<void> {
-    while (this.#running.size > 0) await Promise.all(this.#running.values())
+    while (this.#running.size + this.#pauses.size > 0) await Promise.all([...this.#running.values(), ...this.#pauses])
   }
 
   /** Discards waiting keys, then aborts and awaits the running ones. Idempotent. */
@@ -45,7 +57,7 @@ export class ShareQueue<T> {
 
   #next(): void {
     for (const [key, what] of this.#waiting) {
-      if (this.#running.size >= CACHE_SHARES_AT_ONCE_MAX) return
+      if (this.#running.size >= CACHE_SHARES_AT_ONCE_MAX || this.#pauses.size > 0) return
       if (this.#running.has(key)) continue // It runs again when the current run ends.
       this.#waiting.delete(key)
       const sharing = this.#share(key, what, this.#stopping.signal).finally(() => {

@@ -68,3 +68,17 @@ test('there is a backlog while more keys wait than can be shared at once', async
   await settle()
   assert.equal(shares.hasBacklog, false)
 })
+
+test('nothing starts during a pause, and a flush waits for what was queued meanwhile', async () => {
+  const { shares, running } = queue()
+  const work = Promise.withResolvers<void>()
+  const paused = shares.pauseDuring(work.promise)
+  shares.add(keyOf('a'), 'a')
+  const flushed = shares.flush().then(() => shares.has(keyOf('a')))
+  await settle()
+  assert.equal(running.length, 0)
+  work.reject(new Error('the disk is full'))
+  await assert.rejects(paused, /full/)
+  running[0]?.end()
+  assert.deepEqual([await flushed, running.length], [false, 1])
+})
