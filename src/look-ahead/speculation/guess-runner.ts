@@ -93,6 +93,9 @@ export class GuessRunner {
 
   /** Resolves once the guess is planned, so that launchers are served between the scans of two guesses. */
   queue(candidate: Candidate, { isCritical, backlogMs, batch, peers }: QueueTerms): Promise<void> {
+    // A guess that was queued earlier must not be overtaken by cheaper ones until it decides when the build ends.
+    for (const [guess, { size }] of isCritical ? this.waiting : [])
+      if (this.#components.costs.estimate(size) >= candidate.costMs) guess.hurry()
     return this.#start(candidate, (guess, job) => {
       const { id, basis, costMs, like } = candidate
       const inputs = job.action.identity?.description.tree.files ?? []

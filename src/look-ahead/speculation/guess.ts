@@ -72,6 +72,7 @@ export class Guess {
   readonly #components: GuessComponents
   readonly #cancelled = new AbortController()
   readonly #asked = Promise.withResolvers<void>()
+  readonly #hurried = Promise.withResolvers<void>()
   readonly #started = Promise.withResolvers<void>()
   #compile: EarlyCompile | undefined
   #run: Run | undefined
@@ -147,7 +148,8 @@ export class Guess {
   /** Looks the planned job up, and runs it where the queue says. Never rejects. */
   async run(job: GuessedJob, terms: GuessTerms, arrive?: Arrive): Promise<GuessEnd> {
     const components = this.#components
-    const guessed = { ...terms, kind: 'guess', asked: this.#asked.promise, needsLocalSlot: false } as const
+    const [asked, hurried] = [this.#asked.promise, this.#hurried.promise]
+    const guessed = { ...terms, kind: 'guess', asked, hurried, needsLocalSlot: false } as const
     const among = (placed: DispatchJob): DispatchJob => ({
       ...placed,
       ...guessed,
@@ -298,6 +300,11 @@ export class Guess {
     this.#compile = this.#run = undefined
     this.bytes = 0
     return true
+  }
+
+  /** Lets it overtake the guesses that are not critical, if it still waits for a peer. */
+  hurry(): void {
+    this.#hurried.resolve()
   }
 
   /** Safe to repeat. */

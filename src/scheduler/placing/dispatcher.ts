@@ -68,6 +68,8 @@ export interface DispatchJob extends Omit<PlacementJob, 'beforeMs' | 'tried'> {
   readonly backlogMs?: () => number
   /** For a guess: resolves when the build asks for it. From then on it has the priority of a call. */
   readonly asked?: Promise<void>
+  /** For a guess: resolves when it has turned out to be critical. From then on it waits among the calls. */
+  readonly hurried?: Promise<void>
   /** Set if its local place is a lease on this node's own worker. Such leases count against `localRoom`. */
   readonly ownWorker?: PeerId
   /** The build that it belongs to. */
@@ -187,7 +189,12 @@ export class Dispatcher {
     }
     let waiter = enqueue(job.isCritical ? 'call' : (job.kind ?? 'call'))
     if (this.#queue.has(waiter)) this.#makeRoom(waiter)
+    let isCall = job.isCritical
+    void job.hurried?.then(() => {
+      if (!isCall && this.#queue.delete(waiter)) waiter = enqueue('call')
+    })
     void job.asked?.then(async () => {
+      isCall = true
       if (!this.#queue.delete(waiter)) return
       waiter = enqueue('call', true)
       await this.#components.clock.sleep(ASKED_GUESS_MAX_MS)

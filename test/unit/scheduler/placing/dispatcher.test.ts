@@ -385,6 +385,7 @@ test('calls and the guesses that may decide the end come before other guesses, a
     guess: { kind: 'guess' },
     asked: { kind: 'guess', asked: Promise.resolve(), costMs: 5_000 },
     call: {},
+    hurried: { kind: 'guess', hurried: Promise.resolve(), costMs: 15_000 },
     critical: { kind: 'guess', isCritical: true, keepsSlot: true, costMs: 20_000 },
   } as const
   const served: string[] = []
@@ -397,7 +398,7 @@ test('calls and the guesses that may decide the end come before other guesses, a
   await settle()
   ended(0)
   await Promise.all(all)
-  assert.deepEqual(served, ['critical', 'call', 'asked', 'guess', 'save'])
+  assert.deepEqual(served, ['critical', 'hurried', 'call', 'asked', 'guess', 'save'])
 })
 
 test('a call goes to a peer where a guess waits, and no longer counts as queued once it has the next slot', async () => {
