@@ -26,11 +26,15 @@ const NO_READS: PastReads = { paths: new Map(), compiles: [] }
 export function rankHeaders({ history, memory }: HeaderCostsComponents, folder?: string): readonly HeaderCost[] {
   return [...costsOf(history, memory?.pastReads() ?? NO_READS).values()]
     .filter(({ path }) => folder === undefined || isBelow(path, folder))
-    .sort((a, b) => b.spentMs - a.spentMs || b.readersMs - a.readersMs || (a.path < b.path ? -1 : 1))
+    .sort(byCost)
     .slice(0, HEADERS_LISTED_MAX)
 }
 
-/** A header is named by its real path, or by the end of it. Null if no recent compile has read it. */
+function byCost(a: HeaderCost, b: HeaderCost): number {
+  return b.spentMs - a.spentMs || b.readersMs - a.readersMs || (a.path < b.path ? -1 : 1)
+}
+
+/** A header is named by its real path, or by the end of it, which finds the costliest. Null if no recent compile has read it. */
 export function describeHeader(
   { history, memory }: HeaderCostsComponents,
   includesIn: IncludesIn,
@@ -38,7 +42,7 @@ export function describeHeader(
 ): HeaderDetails | null {
   const reads = memory?.pastReads() ?? NO_READS
   const costs = costsOf(history, reads)
-  const header = costs.get(name) ?? costs.values().find(({ path }) => path.endsWith(`/${name}`))
+  const header = costs.get(name) ?? [...costs.values()].sort(byCost).find(({ path }) => path.endsWith(`/${name}`))
   return header === undefined ? null : { header, chains: chainsTo(includesIn, header.path, reads) }
 }
 
