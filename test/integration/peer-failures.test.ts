@@ -14,7 +14,7 @@ test('hg doctor shows a compile that fails only on a peer, and none that fails e
   const mesh = await startOracleMesh('text')
   t.after(() => mesh.stop().then(() => rmSync(cwd, { recursive: true })))
   writeFileSync(join(cwd, 'data'), 'x')
-  const hidden = '#define FIRST ".i"\n#define REST "ncbin \\"data\\""\n__asm__(FIRST REST);\n'
+  const hidden = '#define FIRST "."\n#define REST "incbin \\"data\\""\n__asm__(FIRST REST);\n'
   writeFileSync(join(cwd, 'hidden.c'), `${hidden}int main(void) { return 0; }\n`)
   writeFileSync(join(cwd, 'wrong.c'), 'int wrong = missing;\n')
   const run = (program: string, ...args: readonly string[]) =>
