@@ -26,7 +26,13 @@ export class ThreadPool<Tasks extends Record<keyof Tasks, (task: never) => unkno
 
   /** Ends the threads, and rejects their tasks. */
   stop(): void {
-    this.#pool?.then((pool) => pool.destroy()).catch(() => undefined) // They have ended already.
+    this.#pool?.then(destroy).catch(() => undefined) // They have ended already.
     this.#pool = undefined
   }
+}
+
+/** tinypool 2.2.0 waits for its threads with `events.once`, which calls a method that they lack if one fails meanwhile. */
+function destroy(pool: Tinypool): Promise<void> {
+  for (const thread of pool.threads) Object.assign(thread, { removeListener: () => undefined })
+  return pool.destroy()
 }
