@@ -56,10 +56,11 @@ function latestTables({ tables }: SuiteResult): readonly Table[] {
   return tables.filter(({ revision }) => revision === undefined)
 }
 
-/** The lines that the latest run left out, in one table for each revision. */
+/** The lines that the latest run left out, in one table for each revision and number of rounds. */
 function earlierTables({ tables }: SuiteResult, versions: Versions): readonly string[] {
-  const byRevision = Map.groupBy(shownTables(tables), ({ revision }) => revision)
-  return [...byRevision].flatMap(([revision, earlier]) =>
+  const groups = Map.groupBy(shownTables(tables), (table) => `${table.revision} ${roundsOf([table])}`)
+  const byRevision = Array.from(groups.values(), (earlier) => [earlier[0]?.revision, earlier] as const)
+  return byRevision.flatMap(([revision, earlier]) =>
     revision === undefined
       ? []
       : [
