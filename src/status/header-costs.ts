@@ -42,7 +42,8 @@ export function describeHeader(
 ): HeaderDetails | null {
   const reads = memory?.pastReads() ?? NO_READS
   const costs = costsOf(history, reads)
-  const header = costs.get(name) ?? [...costs.values()].sort(byCost).find(({ path }) => path.endsWith(`/${name}`))
+  const namesakes = [...costs.values()].filter(({ path }) => path.endsWith(`/${name}`))
+  const header = costs.get(name) ?? namesakes.sort(byCost)[0]
   return header === undefined ? null : { header, chains: chainsTo(includesIn, header.path, reads) }
 }
 

@@ -1,3 +1,4 @@
+import { RunningTasks } from '../../base/async/running-tasks.ts'
 import { CACHE_SHARES_AT_ONCE_MAX, CACHE_SHARES_QUEUED_MAX } from '../../base/limits/cache-limits.ts'
 import type { ActionKey } from '../digest.ts'
 
@@ -7,7 +8,7 @@ export class ShareQueue<T> {
   /** Keys waiting for their turn. */
   readonly #waiting = new Map<ActionKey, T>()
   readonly #running = new Map<ActionKey, Promise<void>>()
-  readonly #pauses = new Set<Promise<unknown>>()
+  readonly #pauses = new RunningTasks()
   readonly #stopping = new AbortController()
 
   /** `share` never rejects. */
@@ -33,19 +34,14 @@ export class ShareQueue<T> {
   }
 
   /** Starts no further key until `work` has ended. */
-  async pauseDuring(work: Promise<void>): Promise<void> {
-    const pause = Promise.allSettled([work]).then(() => {
-      this.#pauses.delete(pause)
-      this.#next()
-    })
-    this.#pauses.add(pause)
-    await pause
-    await work
+  pauseDuring(work: Promise<void>): Promise<void> {
+    return this.#pauses.track(work).finally(() => this.#next())
   }
 
   /** Resolves when the queue is empty. */
   async flush(): Promise<void> {
-    while (this.#running.size + this.#pauses.size > 0) await Promise.all([...this.#running.values(), ...this.#pauses])
+    while (this.#running.size > 0 || !this.#pauses.isEmpty)
+      await Promise.all([...this.#running.values(), this.#pauses.ended()])
   }
 
   /** Discards waiting keys, then aborts and awaits the running ones. Idempotent. */
@@ -57,7 +53,7 @@ export class ShareQueue<T> {
 
   #next(): void {
     for (const [key, what] of this.#waiting) {
-      if (this.#running.size >= CACHE_SHARES_AT_ONCE_MAX || this.#pauses.size > 0) return
+      if (this.#running.size >= CACHE_SHARES_AT_ONCE_MAX || !this.#pauses.isEmpty) return
       if (this.#running.has(key)) continue // It runs again when the current run ends.
       this.#waiting.delete(key)
       const sharing = this.#share(key, what, this.#stopping.signal).finally(() => {
