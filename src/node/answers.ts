@@ -26,7 +26,6 @@ import type { MeshActivity } from '../status/mesh-activity.ts'
 import { buildSummary, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
 import type { ToolClient } from '../tools/definition.ts'
 import { TOOLS } from '../tools/registry.ts'
-
 import type { AheadPart } from './make-ahead.ts'
 import type { Compilers } from './make-compilers.ts'
 
@@ -63,41 +62,16 @@ export interface AnswersComponents {
   /** Starts to look for nearby machines, so that the summary can name them. */
   readonly lookAround: () => void
   readonly clock: Clock
-  /** Milliseconds since 1970. */
-  readonly now: () => number
   readonly nameOf: (peer: string) => string
   readonly builds: Pick<BuildStarter, 'remember'>
   /** Stops the node once the reply has been sent. */
   readonly stop: () => void
-  /** Handlers that other parts of the node define, by request name. */
-  readonly more?: Iterable<readonly [string, (args: unknown) => unknown]>
 }
 
 /** Handlers for the requests that `hg` and `hgbuild` send over the local socket, by request name. */
-export function answers({
-  facts,
-  mesh,
-  lost,
-  jobs,
-  history,
-  recorder,
-  lastCall,
-  privacy,
-  activity,
-  loadInterest,
-  cache,
-  toolchains,
-  lookAround,
-  ahead,
-  speculator,
-  tools,
-  clock,
-  now,
-  nameOf,
-  builds,
-  stop,
-  more = [],
-}: AnswersComponents): ReadonlyMap<string, (args: unknown) => unknown> {
+export function answers(components: AnswersComponents): ReadonlyMap<string, (args: unknown) => unknown> {
+  const { clock, facts, mesh, lost, jobs, history, recorder, privacy, activity, loadInterest, cache } = components
+  const { toolchains, ahead, speculator, tools, nameOf, lastCall, builds, stop, lookAround } = components
   const counted = (build: string): Promise<void> =>
     withDeadline(clock, COUNTED_MAX_MS, undefined, () => jobs.over(build))
       .catch(() => withDeadline(clock, EXITED_MAX_MS, undefined, () => jobs.exitedCallsCounted(build)))
@@ -105,116 +79,96 @@ export function answers({
   let endedBuilds: Promise<unknown> = Promise.resolve()
   /** A quiet build exits before all its calls are counted, so a report that follows it has to wait for them. */
   const report = (answer: (args: unknown) => unknown) => (args: unknown) => endedBuilds.then(() => answer(args))
-  return new Map<string, (args: unknown) => unknown>([
-    ...more,
-    ['status', () => nodeStatus(facts(), mesh())],
-    [
-      'peers',
-      async () => {
-        toolchains.noteInterest()
-        await loadInterest.freshLoads()
-        return workerList(mesh())
-      },
-    ],
-    ['lost-peers', () => lost.missing()],
-    ['stats', report(() => stats(jobs.totals, ahead?.ahead.totals, speculator?.totals))],
-    ['stats-since', report((args) => history.stats(text(args, 'day')))],
-    [
-      'jobs',
-      report((args) => history.jobsSince(0, Math.min(wholeNumber(args, 'last') ?? JOBS_LISTED_MAX, JOBS_LISTED_MAX))),
-    ],
-    ['last-compile', report((args) => lastCall(text(args, 'source') ?? ''))],
-    ['explain-build', report((args) => recorder.explainLast(wholeNumber(args, 'number')))],
-    ['builds', report((args) => history.numberedBuilds(Math.min(wholeNumber(args, 'last') ?? 1, BUILDS_LISTED_MAX)))],
-    ['headers', report((args) => rankHeaders({ history, memory: ahead?.memory }, text(args, 'folder')))],
-    [
-      'header',
-      report((args) => describeHeader({ history, memory: ahead?.memory }, includesIn, text(args, 'header') ?? '')),
-    ],
-    ['activity', (args) => activity.since(wholeNumber(args, 'since') ?? 0)],
-    ['build', report((args) => history.build(text(args, 'build') ?? '') ?? null)],
-    ['build-jobs', report((args) => history.jobsOf(text(args, 'build') ?? '', JOBS_LISTED_MAX))],
-    ['build-commands', report((args) => history.commandsOf(text(args, 'build') ?? ''))],
-    ['build-progress', (args) => progressOf(history.build(text(args, 'build') ?? ''), jobs.running(), nameOf, now())],
-    [
-      'build-begins',
-      (args) => {
-        const [id = '', command = '', cwd = ''] = ['build', 'command', 'cwd'].map((name) => text(args, name))
-        const compilesLeft = () => speculator?.compilesLeft(id)
-        if (id !== '') recorder.begin({ id, command, cwd, compilesLeft }, wholeNumber(args, 'startedAt'))
-        if (id !== '' && field(args, 'cachesCommands') === true) jobs.commands.begin(id)
-        const named = field(args, 'destinations')
-        privacy.buildBegins(id, texts(args, 'keptLocal'), {
-          cwd,
-          words: texts(args, 'words'),
-          named: isNamedDestinations(named) ? named : undefined,
-        })
-        ahead?.builds.begins(id)
-        if (id !== '' && cwd !== '')
-          speculator?.buildBegins(id, { words: texts(args, 'words'), cwd, variables: texts(args, 'variables') })
-        if (cwd !== '') ahead?.ahead.buildBegins(cwd)
-        ahead?.ahead.keptLocal(texts(args, 'keptLocal'))
-        tools?.buildBegins?.(args)
-        lookAround()
-        loadInterest.renew() // Refreshes the peers' load before the first compile.
-        return {}
-      },
-    ],
-    [
-      'build-ended',
-      (args) => {
-        const pending = counted(text(args, 'build') ?? '')
-        endedBuilds = endedBuilds.then(() => pending)
-        const lookAhead = speculator?.buildEnded(text(args, 'build') ?? '')
-        recorder.end(text(args, 'build') ?? '', wholeNumber(args, 'exitCode') ?? null, { lookAhead })
-        privacy.buildEnded(text(args, 'build') ?? '')
-        ahead?.builds.ended(text(args, 'build') ?? '')
-        return {}
-      },
-    ],
-    [
-      'remember-build',
-      (args) => {
-        builds.remember(args)
-        return {}
-      },
-    ],
-    [
-      'build-summary',
-      async (args) => {
-        const build = text(args, 'build') ?? ''
-        await counted(build)
-        const begun = history.build(build)
-        const losses = begun === undefined ? [] : lost.during(begun)
-        const commands = jobs.commands.of(build)
-        return {
-          ...buildSummary(jobs.build(build), 0),
-          ...(commands?.count && { commands: commands.count, commandsCached: commands.cached }),
-          ...(losses.length > 0 && { lost: losses }),
-          ...(speculator?.leftCoresIdle(build) && { leftCoresIdle: true }),
-        }
-      },
-    ],
-    ['sees', (args) => seesAll(texts(args, 'places'))],
-    ['can-read', async (args) => ({ refused: await directoryRefusal(clock, text(args, 'directory') ?? '') })],
-    ['ahead', () => aheadStatus(ahead)],
-    ['ahead-words', (args) => ahead?.news.since(wholeNumber(args, 'after'), NEWS_WAIT_MS) ?? null],
-    ['were-compilers-listed', () => toolchains.isListed()],
-    ['identify-compilers', () => toolchains.identifyAll().then(() => ({}))],
-    ['unidentified-compilers', () => toolchains.unidentified()],
-    ['show-hint', hintsShownOnce()],
-    ['cache-stats', report(() => cacheStatus(cache.stats(), jobs.totals))],
-    ['cache-begin', (args) => cache.begin(maintenanceTaskOf(args))],
-    ['cache-progress', () => cache.progress()],
-    [
-      'stop',
-      (args) => {
-        const stopping = (wholeNumber(args, 'pid') ?? process.pid) === process.pid // The pid may be another node's.
-        if (stopping) stop()
-        return { stopping }
-      },
-    ],
-  ])
+  const handlers: Record<string, (args: unknown) => unknown> = {
+    status: () => nodeStatus(facts(), mesh()),
+    peers: async () => {
+      toolchains.noteInterest()
+      await loadInterest.freshLoads()
+      return workerList(mesh())
+    },
+    'lost-peers': () => lost.missing(),
+    stats: report(() => stats(jobs.totals, ahead?.ahead.totals, speculator?.totals)),
+    'stats-since': report((args) => history.stats(text(args, 'day'))),
+    jobs: report((args) =>
+      history.jobsSince(0, Math.min(wholeNumber(args, 'last') ?? JOBS_LISTED_MAX, JOBS_LISTED_MAX)),
+    ),
+    'last-compile': report((args) => lastCall(text(args, 'source') ?? '')),
+    'explain-build': report((args) => recorder.explainLast(wholeNumber(args, 'number'))),
+    builds: report((args) => history.numberedBuilds(Math.min(wholeNumber(args, 'last') ?? 1, BUILDS_LISTED_MAX))),
+    headers: report((args) => rankHeaders({ history, memory: ahead?.memory }, text(args, 'folder'))),
+    header: report((args) =>
+      describeHeader({ history, memory: ahead?.memory }, includesIn, text(args, 'header') ?? ''),
+    ),
+    activity: (args) => activity.since(wholeNumber(args, 'since') ?? 0),
+    build: report((args) => history.build(buildIn(args)) ?? null),
+    'build-jobs': report((args) => history.jobsOf(buildIn(args), JOBS_LISTED_MAX)),
+    'build-commands': report((args) => history.commandsOf(buildIn(args))),
+    'build-progress': (args) => progressOf(history.build(buildIn(args)), jobs.running(), nameOf, clock.wallTime()),
+    'build-begins': (args) => {
+      const [id = '', command = '', cwd = ''] = ['build', 'command', 'cwd'].map((name) => text(args, name))
+      const compilesLeft = () => speculator?.compilesLeft(id)
+      if (id !== '') recorder.begin({ id, command, cwd, compilesLeft }, wholeNumber(args, 'startedAt'))
+      if (id !== '' && field(args, 'cachesCommands') === true) jobs.commands.begin(id)
+      const named = field(args, 'destinations')
+      privacy.buildBegins(id, texts(args, 'keptLocal'), {
+        cwd,
+        words: texts(args, 'words'),
+        named: isNamedDestinations(named) ? named : undefined,
+      })
+      ahead?.builds.begins(id)
+      if (id !== '' && cwd !== '')
+        speculator?.buildBegins(id, { words: texts(args, 'words'), cwd, variables: texts(args, 'variables') })
+      if (cwd !== '') ahead?.ahead.buildBegins(cwd)
+      ahead?.ahead.keptLocal(texts(args, 'keptLocal'))
+      tools?.buildBegins?.(args)
+      lookAround()
+      loadInterest.renew() // Refreshes the peers' load before the first compile.
+      return {}
+    },
+    'build-ended': (args) => {
+      const pending = counted(buildIn(args))
+      endedBuilds = endedBuilds.then(() => pending)
+      const lookAhead = speculator?.buildEnded(buildIn(args))
+      recorder.end(buildIn(args), wholeNumber(args, 'exitCode') ?? null, { lookAhead })
+      privacy.buildEnded(buildIn(args))
+      ahead?.builds.ended(buildIn(args))
+      return {}
+    },
+    'remember-build': (args) => {
+      builds.remember(args)
+      return {}
+    },
+    'build-summary': async (args) => {
+      const build = buildIn(args)
+      await counted(build)
+      const begun = history.build(build)
+      const losses = begun === undefined ? [] : lost.during(begun)
+      const commands = jobs.commands.of(build)
+      return {
+        ...buildSummary(jobs.build(build), 0),
+        ...(commands?.count && { commands: commands.count, commandsCached: commands.cached }),
+        ...(losses.length > 0 && { lost: losses }),
+        ...(speculator?.leftCoresIdle(build) && { leftCoresIdle: true }),
+      }
+    },
+    sees: (args) => seesAll(texts(args, 'places')),
+    'can-read': async (args) => ({ refused: await directoryRefusal(clock, text(args, 'directory') ?? '') }),
+    ahead: () => aheadStatus(ahead),
+    'ahead-words': (args) => ahead?.news.since(wholeNumber(args, 'after'), NEWS_WAIT_MS) ?? null,
+    'were-compilers-listed': () => toolchains.isListed(),
+    'identify-compilers': () => toolchains.identifyAll().then(() => ({})),
+    'unidentified-compilers': () => toolchains.unidentified(),
+    'show-hint': hintsShownOnce(),
+    'cache-stats': report(() => cacheStatus(cache.stats(), jobs.totals)),
+    'cache-begin': (args) => cache.begin(maintenanceTaskOf(args)),
+    'cache-progress': () => cache.progress(),
+    stop: (args) => {
+      const stopping = (wholeNumber(args, 'pid') ?? process.pid) === process.pid // The pid may be another node's.
+      if (stopping) stop()
+      return { stopping }
+    },
+  }
+  return new Map(Object.entries(handlers))
 }
 
 /** Long-poll time. Shorter than the request timeout of `hg`, and short enough that Ctrl-C feels responsive. */
@@ -237,6 +191,10 @@ function maintenanceTaskOf(args: unknown): MaintenanceTask {
 function text(args: unknown, name: string): string | undefined {
   const value = field(args, name)
   return typeof value === 'string' ? value : undefined
+}
+
+function buildIn(args: unknown): string {
+  return text(args, 'build') ?? ''
 }
 
 function texts(args: unknown, name: string): readonly string[] {

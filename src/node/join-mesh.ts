@@ -3,6 +3,8 @@ import { messageOf } from '../base/errors.ts'
 import { PEERS_KEPT_MAX } from '../base/limits/discovery-limits.ts'
 import { machineId } from '../base/system/machine-id.ts'
 import { wouldShadowListener } from '../base/system/ports.ts'
+import type { SessionPool } from '../protocols/session-pool.ts'
+import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { createLibp2pMesh, type Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import { MeshStartError } from './libp2p/mesh-start-error.ts'
 import { PeerExchange } from './libp2p/peer-exchange.ts'
@@ -10,6 +12,14 @@ import { localFirewall } from './machine/firewall.ts'
 import type { Membership } from './make-membership.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { identityFile } from './settings/state-owner.ts'
+
+/** What every component that talks to peers needs. */
+export interface MeshParts {
+  readonly mesh: Libp2pMesh
+  readonly sessions: SessionPool
+  readonly peers: PeerTable
+  readonly membership: Membership
+}
 
 /** Listens for peers and starts discovery. If the port is taken, a free one is used and announced instead. */
 export async function joinMesh(

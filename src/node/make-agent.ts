@@ -10,7 +10,6 @@ import { drainEvents } from '../base/clock.ts'
 import { fields, word } from '../base/data/shape.ts'
 import { fileView } from '../base/files/file-view.ts'
 import { ifThere } from '../base/files/if-there.ts'
-import type { SyncFiles } from '../base/files/sync-files.ts'
 import { privateTemporaryFolder, temporaryFolder } from '../base/files/temporary-folder.ts'
 import { BUILD_SPAWNER_OPTION, DEFERRED_NODE_FILE } from '../base/launcher/launcher-constants.ts'
 import { COMMAND_LOOKUP_QUERY, PART_QUERY } from '../base/launcher/record-constants.ts'
@@ -18,9 +17,7 @@ import { INPUT_WATCHES_REST_MS } from '../base/limits/idle-limits.ts'
 import { FolderEvents } from '../cache/inputs/folder-events.ts'
 import { PreviousActions } from '../cache/previous-actions.ts'
 import { environmentOf } from '../execution/calls/call.ts'
-import type { JobLog } from '../execution/calls/job-log.ts'
 import { IdleKeys } from '../execution/planning/idle-keys.ts'
-import type { Privacy } from '../execution/privacy/privacy.ts'
 import { createRemoteCompile } from '../execution/remote/remote-compile.ts'
 import { InnerCalls } from '../execution/serving/inner-calls.ts'
 import { LookupThrottle } from '../execution/serving/lookup-throttle.ts'
@@ -28,11 +25,8 @@ import { PeerFailures } from '../execution/serving/peer-failures.ts'
 import { PeerRefusals } from '../execution/serving/peer-refusals.ts'
 import { PendingOutputs } from '../execution/serving/pending-outputs.ts'
 import type { RunInNode } from '../execution/serving/run-in-node.ts'
-import type { SamplingTotals } from '../execution/verification/sampling-ledger.ts'
-import type { Speculator } from '../look-ahead/speculation/speculator.ts'
 import { observerBeside } from '../observer/observer-program.ts'
 import type { PeerId } from '../protocols/mesh.ts'
-import type { SessionPool } from '../protocols/session-pool.ts'
 import { readEarlyCall } from '../repeats/early-calls.ts'
 import type { LoadInterest } from '../scheduler/peers/load-interest.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
@@ -40,49 +34,30 @@ import { Dispatcher } from '../scheduler/placing/dispatcher.ts'
 import { JobCosts, JobMemory } from '../scheduler/placing/job-costs.ts'
 import { type Processor, RelativeSpeeds, speedRatio } from '../scheduler/placing/relative-speeds.ts'
 import type { ToolchainsInUse } from '../shipping/toolchains-in-use.ts'
-import type { History } from '../status/history/history.ts'
 import { Queries } from '../toolchain/queries.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
 import { toolchainProcesses } from '../toolchain/toolchain-process.ts'
-import type { ToolClient } from '../tools/definition.ts'
 import { reasonText } from '../tools/reasons.ts'
 import { createClients, createCommandCache, describeCall, namedPaths } from '../tools/registry.ts'
-import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
+import type { AnswersComponents } from './answers.ts'
 import { batteryWatch } from './machine/battery.ts'
-import {
-  type AheadPart,
-  type AheadParts,
-  startAhead,
-  startSourceRecords,
-  startSpeculator,
-  withOwnWorker,
-} from './make-ahead.ts'
-import type { SharedCache } from './make-cache.ts'
-import type { Compilers } from './make-compilers.ts'
+import { type AheadParts, startAhead, startSourceRecords, startSpeculator, withOwnWorker } from './make-ahead.ts'
 import { makeRepeats } from './make-repeats.ts'
 import { startVerification, verificationAnswers } from './make-verification.ts'
-import type { NodeBasics } from './node-basics.ts'
+import type { Answers, NodeBasics } from './node-basics.ts'
+import type { NodeParts } from './node-parts.ts'
 import { peerAnswers } from './peer-answers.ts'
 
-export interface AgentParts {
-  readonly mesh: Libp2pMesh
-  readonly sessions: SessionPool
-  readonly peers: PeerTable
+export interface AgentParts extends NodeParts {
   /** The peers that run on other machines. */
   readonly elsewhere: Pick<PeerTable, 'alive' | 'schedulable' | 'subscribe'>
   readonly loadInterest: LoadInterest
-  readonly compilers: Compilers
   readonly toolchainsInUse: ToolchainsInUse
   readonly followLibrary: string | undefined
   /** The path of the native launcher. */
   readonly launcher: string | undefined
   readonly runInNode: RunInNode
   readonly runInBackground: RunInNode
-  readonly files: SyncFiles
-  readonly shared: SharedCache
-  readonly privacy: Privacy
-  readonly jobs: JobLog
-  readonly history: History
   readonly localSlots: Slots
   readonly lightSlots: Slots
   readonly cores: number
@@ -95,27 +70,11 @@ export interface AgentParts {
   readonly own: AheadParts['own']
   readonly countedAhead: AheadParts['counted']
   readonly builds: BuildStarter
-  /** Handlers for the requests of `hg`, by request name. */
-  readonly answers: (
-    ahead: AheadPart | undefined,
-    speculator: Speculator | undefined,
-    tools: ToolClient,
-  ) => ReadonlyMap<string, (args: unknown) => unknown>
-}
-
-export interface StartedAgent {
-  readonly server: AgentServer
-  readonly ahead: AheadPart | undefined
-  /** When a launcher last reported a hit, by `clock.now()`. */
-  readonly repeatedAt: () => number
-  readonly sampling: Readonly<SamplingTotals>
-  /** Drops the cached information about local files. */
-  readonly forget: () => void
-  readonly leaveToLaunchers: () => void
+  readonly answers: (ofAgent: Pick<AnswersComponents, 'ahead' | 'speculator' | 'tools'>) => Answers
 }
 
 /** Starts the agent, which serves the launchers of local builds, and ahead-of-time compilation. */
-export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise<StartedAgent> {
+export async function startAgent(basics: NodeBasics, parts: AgentParts) {
   const { clock, log, stateDirectory, stops } = basics
   const { self } = parts.mesh
   const client = clientComponents(basics, parts)
@@ -134,13 +93,8 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
     : undefined
   stops.add(() => idleKeys?.stop())
   const components = { ...planning, checks: verification, idleKeys }
-  const ahead = startAhead(basics, {
-    client: components,
-    loadInterest: parts.loadInterest,
-    quiet: parts.shared.quiet,
-    own: parts.own,
-    counted: parts.countedAhead,
-  })
+  const { own, countedAhead: counted } = parts
+  const ahead = startAhead(basics, { client: components, loadInterest, quiet: parts.shared.quiet, own, counted })
   const sources = startSourceRecords(basics, parts.jobs)
   const speculator = startSpeculator(basics, { ...components, sources, loadInterest, freeCores }, ahead)
   const served = {
@@ -158,7 +112,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   const repeats = makeRepeats(basics, { ...served, loadInterest, speculator, ...reporters }, parts.shared)
   const agent: AgentComponents = { ...served, recorder: repeats.recorder, revise: commands.revise }
   const handlers = new Map([
-    ...parts.answers(ahead, speculator, tools),
+    ...parts.answers({ ahead, speculator, tools }),
     ...peerAnswers(parts.shared.provenance, self),
     ...verificationAnswers(verification, parts),
     ...tools.answers,
@@ -200,6 +154,7 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts): Promise
   await server.start()
   ifThere(() => rmSync(join(stateDirectory, DEFERRED_NODE_FILE)))
   repeats.start(server.folder)
+  /** Drops the cached information about local files. */
   const forget = () => {
     tools.forget()
     repeats.forget()
@@ -215,11 +170,7 @@ const isForCallsOnly = fields({ only: word('calls') })
  * Finishes the work that ended calls have left behind. It does not wait for running calls, or for guesses. With
  * `only: 'calls'` it hurries nothing, and waits until the calls are counted and this node can find their results.
  */
-async function flush(
-  { flushes }: NodeBasics,
-  { jobs, shared }: AgentParts,
-  args: unknown,
-): Promise<{ readonly flushed: true }> {
+async function flush({ flushes }: NodeBasics, { jobs, shared }: NodeParts, args: unknown): Promise<{ flushed: true }> {
   await drainEvents() // A launcher may have exited just before the request.
   await jobs.exitedCallsCounted()
   await (isForCallsOnly(args) ? shared.compiles.stored() : shared.quiet.suspendDuring(() => flushes.flush()))
@@ -228,8 +179,9 @@ async function flush(
 
 /** Creates the components shared by the tools and `serve`. */
 function clientComponents(basics: NodeBasics, parts: AgentParts) {
-  const { clock, random, log, settings, stateDirectory } = basics
-  const { mesh, sessions, peers, elsewhere, compilers, files, shared, jobs, localSlots, lightSlots, freeCores } = parts
+  const { clock, random, log, settings, stateDirectory, treeFiles: files } = basics
+  const { mesh, sessions, peers, elsewhere, compilers, shared, jobs, localSlots, lightSlots, freeCores } = parts
+  const { toolchainsInUse } = parts
   const { processes, toolchains } = compilers
   const directory = observerBeside(parts.launcher)
   const logDirectory = temporaryFolder(stateDirectory)
@@ -240,11 +192,7 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
   const relativeSpeeds = new RelativeSpeeds({ clock, speedOf }, { measures: settings.fixedLoad === undefined })
   peers.subscribe({ left: (peer) => relativeSpeeds.forget(peer) })
   const latencyMs = (peer: PeerId) => mesh.latencyMs(peer)
-  const { toolchainsInUse } = parts
-  const arrivals = {
-    toolchains: toolchainsInUse,
-    idleCores: () => parts.cores - localSlots.used - lightSlots.used,
-  }
+  const arrivals = { toolchains: toolchainsInUse, idleCores: () => parts.cores - localSlots.used - lightSlots.used }
   const dispatcher = new Dispatcher({
     clock,
     random,
@@ -295,7 +243,6 @@ function clientComponents(basics: NodeBasics, parts: AgentParts) {
     temporaryFile: (extension: string) => join(privateTemporary(), `hg-${random.hex(8)}${extension}`),
     runInNode: parts.runInNode,
     runInBackground: parts.runInBackground,
-    treeFiles: files,
     folderEvents: startFolderEvents(basics, parts),
     innerCalls: new InnerCalls({ random, privacy: parts.privacy }),
     pendingOutputs: new PendingOutputs({ files, reports: basics.reports }),

@@ -94,12 +94,8 @@ export function startAhead(basics: NodeBasics, parts: AheadParts): AheadPart | u
     built: () => watchFolders(),
   })
   const inPlace = own.takesTrees ? undefined : own
-  const compileAhead = createCompileAhead({
-    ...client,
-    inPlace,
-    usesOwnCores: settings.ahead === 'all',
-    realPath: systemMarkerFiles.realPath,
-  })
+  const { realPath } = systemMarkerFiles
+  const compileAhead = createCompileAhead({ ...client, inPlace, usesOwnCores: settings.ahead === 'all', realPath })
   const compile: typeof compileAhead = (...compile) => loadInterest.during(() => compileAhead(...compile))
   const builds = new BuildsUnderWay({ clock, quiet })
   const news = new AheadNews({ clock })

@@ -33,17 +33,14 @@ import { systemDisk } from '../cache/store/system-disk.ts'
 import { WaitBudget } from '../cache/wait-budget.ts'
 import { listedMarkerFiles } from '../execution/privacy/marker-search.ts'
 import { ResultFolders } from '../execution/privacy/result-folders.ts'
-import type { SessionPool } from '../protocols/session-pool.ts'
 import { cacheMembers } from '../scheduler/peers/cache-members.ts'
-import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { createProvenance } from '../scheduler/peers/provenance.ts'
-import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
+import type { MeshParts } from './join-mesh.ts'
 import { signatureChecks } from './libp2p/peer-signatures.ts'
 import { bufferCollector } from './machine/buffer-garbage.ts'
 import { memoryBytes } from './machine/machine-memory.ts'
 import { ownBuffers } from './machine/spare-memory.ts'
 import { digestOfKey, makeDestinations } from './make-destinations.ts'
-import type { Membership } from './make-membership.ts'
 import type { NodeBasics } from './node-basics.ts'
 import { upgradeOpenMesh } from './open-mesh-upgrade.ts'
 
@@ -51,15 +48,8 @@ import { upgradeOpenMesh } from './open-mesh-upgrade.ts'
 export type RuledCache = Cache & { readonly rules: ResultRules }
 
 /** Opens the local store. */
-export async function openCache({
-  clock,
-  random,
-  log,
-  settings,
-  stateDirectory,
-  nodeState,
-  stops,
-}: NodeBasics): Promise<RuledCache> {
+export async function openCache(basics: NodeBasics): Promise<RuledCache> {
+  const { clock, random, log, settings, stateDirectory, nodeState, stops } = basics
   const init = { folder: join(stateDirectory, 'cache'), maxBytes: settings.cacheSize }
   const rules = new ResultRules({ clock, log, nodeState, file: stateFile(log, stateDirectory, RESULT_RULES_FILE) })
   stops.add(() => rules.flush())
@@ -77,12 +67,8 @@ function makeContentFolder(folder: string): void {
   chmodSync(folder, 0o755)
 }
 
-export interface SharedCacheComponents {
+export interface SharedCacheComponents extends MeshParts {
   readonly cache: RuledCache
-  readonly mesh: Libp2pMesh
-  readonly sessions: SessionPool
-  readonly peers: PeerTable
-  readonly membership: Pick<Membership, 'meshKey' | 'storageKey'>
   readonly isBuilding: () => boolean
   readonly freeCores: () => number
 }
@@ -116,31 +102,14 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const outside = openStorages(basics, { localStore: outbound, rules, self, meshKey: storageKey, encodePack })
   const packs: SharedPacks = { signer }
   const own = (name: Sha256Hex) => packs.ofAgent?.forPeer(name)
-  const meshPacks = new MeshPacks({
-    ...signer,
-    clock,
-    log,
-    mesh,
-    sessions,
-    meshKey,
-    members,
-    records: cache.records,
-    own,
-  })
   const exchanged = { clock, log, mesh, sessions, meshKey, members, signatures, rules }
+  const meshPacks = new MeshPacks({ ...exchanged, producer, records: cache.records, own })
   const batches = new ResultBatches({ ...exchanged, store: cache, isMarked })
   const parts = { clock, log, self, members, localStore: outbound, claims, signatures, rules }
-  const memory = new ResultMemory(
-    { clock, collectGarbage: bufferCollector(ownBuffers) },
-    { memoryBytes: memoryBytes() },
-  )
-  const meshCache = new MeshCache({
-    ...parts,
-    sessions,
-    memory,
-    waitBudget: new WaitBudget(parts.clock),
-    lookupGraceMs: settings.lookupGraceMs,
-  })
+  const collectGarbage = bufferCollector(ownBuffers)
+  const memory = new ResultMemory({ clock, collectGarbage }, { memoryBytes: memoryBytes() })
+  const { lookupGraceMs } = settings
+  const meshCache = new MeshCache({ ...parts, sessions, memory, waitBudget: new WaitBudget(clock), lookupGraceMs })
   const relayBytes = Math.min(CACHE_RELAY_MAX_BYTES, CACHE_RELAY_MEMORY_SHARE * memoryBytes())
   const sent = new SentOutputs({ clock }, { maxBytes: relayBytes })
   stops.add(() => sent.clear())
@@ -151,8 +120,8 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const isBuildBusy = () => isBuilding() && (freeCores() < 1 || meshCache.hasBacklog)
   const quiet = new QuietTimes({ clock, isBuildBusy })
   const laterMaxBytes = Math.min(DEFERRED_STORES_MAX_BYTES, DEFERRED_STORES_MEMORY_SHARE * memoryBytes())
-  const compileCacheParts = {
-    clock,
+  const compiles = new CompileCache({
+    ...signer,
     log,
     quiet,
     laterMaxBytes,
@@ -160,12 +129,8 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
     memory,
     localStore: cache,
     mesh: meshCache,
-    signatures,
-    producer,
-    rules,
     provenance,
-  }
-  const compiles = new CompileCache(compileCacheParts)
+  })
   stops.add(() => compiles.stop()) // Runs after the mesh cache stops: pending results go to no replica.
   stops.add(() => meshCache.stop())
   basics.flushes.add(() => compiles.flush().then(() => meshCache.flush()))

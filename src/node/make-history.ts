@@ -3,10 +3,7 @@ import { ACTIVITY_JOBS_MAX } from '../base/limits/limits.ts'
 import { openTables } from '../base/state/tables-file.ts'
 import { isLoopback } from '../base/system/tcp-user.ts'
 import type { JobLog } from '../execution/calls/job-log.ts'
-import type { Privacy } from '../execution/privacy/privacy.ts'
 import { ACTIVITY_PROTOCOL } from '../protocols/activity.ts'
-import type { SessionPool } from '../protocols/session-pool.ts'
-import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { type BuildPage, ownActivity } from '../status/activity.ts'
 import { BuildRecorder, type BuildRecorderComponents } from '../status/history/build-recorder.ts'
 import { listedCommands } from '../status/history/command-history.ts'
@@ -15,8 +12,8 @@ import { History } from '../status/history/history.ts'
 import { HISTORY_TABLES } from '../status/history/history-file.ts'
 import { activityHandler, MeshActivity, type OwnActivity } from '../status/mesh-activity.ts'
 import { type ActivitySource, withoutPrivate } from '../status/shared-activity.ts'
-import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { NodeBasics } from './node-basics.ts'
+import type { NodeParts } from './node-parts.ts'
 
 /** Records this node's compiler calls in the build history. */
 export function startHistory(
@@ -25,12 +22,8 @@ export function startHistory(
   cores: number,
   watched: Pick<BuildRecorderComponents, 'peers' | 'ownLoad'>,
 ): { readonly history: History; readonly recorder: BuildRecorder } {
-  const history = new History({
-    clock,
-    log,
-    cores,
-    database: openTables(join(stateDirectory, 'history.sqlite'), HISTORY_TABLES, log),
-  })
+  const database = openTables(join(stateDirectory, 'history.sqlite'), HISTORY_TABLES, log)
+  const history = new History({ clock, log, cores, database })
   const canCacheCommands = process.platform === 'linux' && settings.launcherHits !== 'off'
   const self = { name: settings.name, cores, canCacheCommands }
   const recorder = new BuildRecorder({ clock, random, history, jobs, ...watched, self })
@@ -43,17 +36,6 @@ export function startHistory(
   return { history, recorder }
 }
 
-export interface ActivityParts {
-  readonly mesh: Libp2pMesh
-  readonly sessions: SessionPool
-  readonly peers: PeerTable
-  readonly jobs: JobLog
-  readonly history: History
-  readonly recorder: BuildRecorder
-  readonly privacy: Privacy
-  readonly nameOf: (peer: string) => string
-}
-
 /** The mesh's activity for this machine's user, and for the web page, which other machines may be allowed to read. */
 export interface Activities {
   readonly forUser: MeshActivity
@@ -64,7 +46,7 @@ export interface Activities {
 /** Serves this node's build activity to peers, except what is private, and returns clients for theirs. */
 export function shareActivity(
   { clock, settings }: NodeBasics,
-  { mesh, sessions, peers, jobs, history, recorder, privacy, nameOf }: ActivityParts,
+  { mesh, sessions, peers, jobs, history, recorder, privacy, nameOf }: NodeParts,
 ): Activities {
   const self = { id: mesh.self, name: settings.name }
   const week = () => {

@@ -5,13 +5,15 @@ import { PEERS_MAX } from '../base/limits/limits.ts'
 import type { FirstContact } from '../status/invitation.ts'
 import { AttemptLimit } from './invite/attempt-limit.ts'
 import { formatCode } from './invite/code.ts'
-import { joinerHandler, type ServeJoiner } from './invite/exchange.ts'
+import { joinerHandler } from './invite/exchange.ts'
 import { Invitations } from './invite/invitations.ts'
+import type { InviterAddress } from './invite/inviter-address.ts'
 import type { TrustedNetwork } from './invite/trusted-network.ts'
 import { isPrivateHost, ownNetworks, subnetsOf } from './libp2p/discovery-addresses.ts'
-import type { Libp2pMesh, Libp2pMeshComponents } from './libp2p/libp2p-mesh.ts'
-import type { NodeBasics } from './node-basics.ts'
-import { type KeyLocation, keyLocation, loadMeshKey, noteMember } from './settings/key-location.ts'
+import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
+import type { About } from './libp2p/mdns-message.ts'
+import type { Answers, NodeBasics } from './node-basics.ts'
+import { keyLocation, loadMeshKey, noteMember } from './settings/key-location.ts'
 import { MESH_KEY_BYTES } from './settings/mesh-key.ts'
 
 /** What the process around a node contributes to its membership, because that outlasts the node's restarts. */
@@ -24,22 +26,7 @@ export interface MembershipInit {
 }
 
 /** The part of a node that holds the mesh key and hands it to invited machines. */
-export interface Membership extends Required<Pick<Libp2pMeshComponents, 'invitations' | 'onOtherMesh'>> {
-  readonly meshKey: Uint8Array
-  /** The key that archives and buckets demand. An automatic key is none, or every new machine would lose their results. */
-  readonly storageKey: Uint8Array | undefined
-  /** Undefined for a node that stays off the network. Its key exists only in memory. */
-  readonly location: KeyLocation | undefined
-  readonly serveJoiner: ServeJoiner
-  /** When the user last invited machines, by the node's clock. */
-  readonly invitedAt: number
-  /** The joins that the user has not been told of. The reader empties it. */
-  readonly joins: string[]
-  /** Records that another machine has the key. */
-  noteMember(): void
-  /** Handlers for the requests of `hg mesh invite`, `hg mesh join` and `hg node start`. */
-  answers(mesh: InvitingMesh): readonly (readonly [string, (args: unknown) => unknown])[]
-}
+export type Membership = Readonly<Awaited<ReturnType<typeof makeMembership>>>
 
 type InvitingMesh = Pick<Libp2pMesh, 'self' | 'announce' | 'unreached'>
 
@@ -50,7 +37,7 @@ const LISTEN = { rounds: 2, roundMs: 700 } as const
 export async function makeMembership(
   { clock, random, log, settings, stateDirectory }: NodeBasics,
   { mayHide, network, report }: MembershipInit,
-): Promise<Membership> {
+) {
   const location = keyLocation(stateDirectory, settings)
   const isHidden = mayHide && location.isAutomatic && !location.hasMembers
   const meshKey = isHidden ? Buffer.from(random.hex(MESH_KEY_BYTES), 'hex') : await loadMeshKey(random, location)
@@ -106,23 +93,29 @@ export async function makeMembership(
   const isNearby = (host: string) => isPrivateHost(host) || subnetsOf(ownNetworks())(host)
   return {
     meshKey,
+    /** The key that archives and buckets demand. An automatic key is none, or every new machine would lose their results. */
     storageKey: location.isAutomatic ? undefined : meshKey,
+    /** Undefined for a node that stays off the network. Its key exists only in memory. */
     location: isHidden ? undefined : location,
     serveJoiner: joinerHandler(
       { clock, log, invitations, attempts: new AttemptLimit({ clock }), network, isNearby, onJoin },
       own,
     ),
-    invitations: () => ({
+    invitations: (): Pick<About, 'code' | 'trusts'> => ({
       code: invitations.state ?? (isListening ? 'soon' : undefined),
       trusts: network.offer && 'network',
     }),
-    onOtherMesh: (address) => void network.meet(address),
+    onOtherMesh: (address: InviterAddress) => void network.meet(address),
+    /** When the user last invited machines, by the node's clock. */
     get invitedAt() {
       return invitedAt
     },
+    /** The joins that the user has not been told of. The reader empties it. */
     joins,
+    /** Records that another machine has the key. */
     noteMember: note,
-    answers: (mesh) => [
+    /** Handlers for the requests of `hg mesh invite`, `hg mesh join` and `hg node start`. */
+    answers: (mesh: InvitingMesh): Answers => [
       ['invite', () => invite(mesh)],
       ['has-issued', (id) => typeof id === 'string' && invitations.find(id) !== undefined],
       ['first-contact', () => firstContact(mesh)],

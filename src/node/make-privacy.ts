@@ -21,13 +21,8 @@ export function makePrivacy(
   history: Pick<History, 'build'>,
 ): { readonly privacy: Privacy; readonly whyUnsafe: () => string | undefined } {
   const whyUnsafe = nodeSafety(provenance.distrusted, { stateDirectory, meshKey, location })
-  const outputs = new OutputRecords({
-    clock,
-    log,
-    reports,
-    open: recordsIn(stateDirectory, log),
-    files: systemMarkerFiles,
-  })
+  const open = recordsIn(stateDirectory, log)
+  const outputs = new OutputRecords({ clock, log, reports, open, files: systemMarkerFiles })
   stops.add(() => outputs.stop())
   const unobserved = new UnobservedSteps({ clock, log, file: stateFile(log, stateDirectory, 'unobserved-steps.cbor') })
   stops.add(() => unobserved.flush())

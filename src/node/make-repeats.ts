@@ -35,19 +35,6 @@ export type RepeatsParts = Omit<AgentComponents, 'recorder'> &
     readonly localStore: Pick<Cache, 'records' | 'blobs'>
   }
 
-export interface Repeats {
-  readonly recorder: CallRecorder
-  answerPartQuery(query: unknown): Promise<string | null>
-  /** Frees memory. */
-  forget(): void
-  /** When a launcher last reported a hit, by `clock.now()`. */
-  usedAt(): number
-  /** Lets launchers use their records. Call it when all parts of the node have added their state. */
-  start(socketFolder: string): void
-  /** Lets launchers start known builds, and use records in them, until the next node starts. Call it when this one has stopped. */
-  leave(builds: Pick<BuildStarter, 'forLaunchers'>): void
-}
-
 const LOOK_EVERY_MS = { busy: 250, idle: 2_000 } as const
 /**
  * Reports cost less in large batches, so they wait until they are this large or this old. That is one or two hundred, which
@@ -56,7 +43,7 @@ const LOOK_EVERY_MS = { busy: 250, idle: 2_000 } as const
 const BATCH = { bytes: 512 * 1024, ms: LOOK_EVERY_MS.idle } as const
 
 /** Creates the parts that let launchers repeat hits. */
-export function makeRepeats(basics: NodeBasics, parts: RepeatsParts, shared: SharedCache): Repeats {
+export function makeRepeats(basics: NodeBasics, parts: RepeatsParts, shared: SharedCache) {
   const { clock, log, settings, stateDirectory, statTrust, nodeState, reports, stops } = basics
   const { records, blobs } = parts.localStore
   const { rules } = shared.localStore
@@ -78,30 +65,16 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts, shared: Sha
   }
   const { distrusted, names } = shared.provenance
   const quarantine = (id: string, reason: string) => distrusted.quarantine({ id, name: names.get(id) ?? id }, reason)
-  const common = {
-    ...parts,
-    records,
-    blobs,
-    nodeState,
-    packs,
-    exchange,
-    version: basics.version,
-    cache: shared.compiles,
-  }
+  const { random, version } = basics
+  const { batches, compiles: cache } = shared
+  const common = { ...parts, records, blobs, nodeState, packs, exchange, version, cache }
   const { lookupGraceMs } = settings
-  const imported = new ImportedParts({
-    ...common,
-    random: basics.random,
-    batches: shared.batches,
-    rules,
-    quarantine,
-    lookupGraceMs,
-  })
+  const imported = new ImportedParts({ ...common, random, batches, rules, quarantine, lookupGraceMs })
   const components = { ...common, imported }
   const recorder: Recorder = new Recorder(components)
   const hits = new RepeatedHits(components)
   noteSettings(basics)
-  nodeState.add(START_STATE, basics.random.hex(8))
+  nodeState.add(START_STATE, random.hex(8))
   stops.add(() => packs.flush())
   stops.add(() => exchange.stop())
   stops.add(() => recorder.stop())
@@ -114,6 +87,7 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts, shared: Sha
 
   let published: PublishedStateInit | undefined
 
+  /** Lets launchers use their records. Call it when all parts of the node have added their state. */
   function start(socketFolder: string): void {
     withdrawState(socketFolder)
     if (process.platform === 'win32') return
@@ -134,6 +108,7 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts, shared: Sha
     }
   }
 
+  /** Lets launchers start known builds, and use records in them, until the next node starts. Call it when this one has stopped. */
   function leave(builds: Pick<BuildStarter, 'forLaunchers'>): void {
     const init = published
     const saved = init && builds.forLaunchers(settingsOfRecords(settings))
@@ -165,9 +140,10 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts, shared: Sha
       openSet: (call) => recorder.openSet(call),
       served: (served) => recorder.served(served),
       check: (hello) => checkRecord(components, hello),
-    },
-    answerPartQuery: (query) => imported.answer(query),
+    } satisfies CallRecorder,
+    answerPartQuery: (query: unknown) => imported.answer(query),
     forget: () => packs.forget(),
+    /** When a launcher last reported a hit, by `clock.now()`. */
     usedAt: () => hits.readAt,
     start,
     leave,

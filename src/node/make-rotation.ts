@@ -1,33 +1,25 @@
 import { stateFile } from '../base/state/state-files.ts'
 import { ROTATE_PROTOCOL } from '../protocols/key-rotation.ts'
-import type { PeerTable } from '../scheduler/peers/peer-table.ts'
-import type { Provenance } from '../scheduler/peers/provenance.ts'
 import { isRotationOrder, type KnownMember } from '../status/rotation.ts'
 import type { UnreachedPeer } from '../status/unreached.ts'
 import { hostOf, hostPortOf } from './libp2p/discovery-addresses.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
-import type { Membership } from './make-membership.ts'
-import type { NodeBasics } from './node-basics.ts'
+import type { Answers, NodeBasics } from './node-basics.ts'
+import type { NodeParts } from './node-parts.ts'
 import { FirstMeetings } from './rotation/first-meetings.ts'
 import { keyStore, receiveKey, rotateKey } from './rotation/key-rotation.ts'
 import type { RunningNode } from './running-node.ts'
-
-export interface RotationParts {
-  readonly mesh: Libp2pMesh
-  readonly peers: Pick<PeerTable, 'alive' | 'get' | 'subscribe'>
-  readonly provenance: Pick<Provenance, 'names' | 'distrusted'>
-  readonly membership: Pick<Membership, 'meshKey' | 'location'>
-}
 
 export interface Rotation extends Pick<RunningNode, 'rekeyed'> {
   /** The mesh's unreached peers, without the advice to invite one that was excluded. */
   readonly neighbours: Pick<Libp2pMesh, 'unreached' | 'look'>
   /** Handlers for the requests of `hg mesh key rotate`. */
-  readonly answers: readonly (readonly [string, (args: unknown) => unknown])[]
+  readonly answers: Answers
 }
 
 /** Lets the user and the other members replace the mesh key. */
-export function makeRotation(basics: NodeBasics, { mesh, peers, provenance, membership }: RotationParts): Rotation {
+export function makeRotation(basics: NodeBasics, { mesh, peers, shared, membership }: NodeParts): Rotation {
+  const { provenance } = shared
   const { clock, log, stateDirectory, stops } = basics
   const { promise: rekeyed, resolve: restart } = Promise.withResolvers<readonly string[]>()
   const { meshKey, location } = membership

@@ -1,11 +1,8 @@
 import { realpathSync } from 'node:fs'
 import { arch, platform } from 'node:os'
 import { join } from 'node:path'
-import type { CompilerRunner } from '../action/runner.ts'
 import { toolOf } from '../base/programs/tool-names.ts'
 import { TOOL_PROGRAMS } from '../base/programs/tool-programs.ts'
-import type { NodeDescription } from '../protocols/announcement.ts'
-import type { Mesh } from '../protocols/mesh.ts'
 import type { FileRequest } from '../protocols/toolchain-transfer.ts'
 import { createShippedRunner } from '../sandbox/sandbox-runner.ts'
 import type { ShippedRoot } from '../sandbox/sandboxes.ts'
@@ -21,17 +18,12 @@ import { scratchParent } from '../toolchain/scratch-folder.ts'
 import type { ToolchainReference } from '../toolchain/shipping/inventory.ts'
 import { ToolchainStore } from '../toolchain/shipping/toolchain-store.ts'
 import { kindOf } from '../tools/registry.ts'
-import type { Compilers } from './make-compilers.ts'
 import type { NodeBasics } from './node-basics.ts'
+import type { NodeParts } from './node-parts.ts'
 import { toolchainAnswers } from './toolchain-answers.ts'
 
-export interface ShippingParts {
-  readonly mesh: Mesh
-  readonly peers: PeerTable
+export interface ShippingParts extends NodeParts {
   readonly distrusted: DistrustedPeers
-  readonly compilers: Compilers
-  /** The runner for installed compilers, which shows whether this machine has a sandbox. */
-  readonly runner: Pick<CompilerRunner, 'sandbox' | 'takesTrees'>
   readonly sandboxHelper: string
   readonly contentFolder: string
   readonly isAvailable: () => boolean
@@ -40,17 +32,8 @@ export interface ShippingParts {
   readonly changed: () => void
 }
 
-export interface Shipping {
-  /** The client's half. */
-  readonly inUse: ToolchainsInUse
-  /** The worker's half; undefined unless this node runs peers' compilers. */
-  readonly shipped: ShippedToolchains | undefined
-  readonly answers: ReadonlyMap<string, (args: unknown) => unknown>
-  announced(): Pick<NodeDescription, 'shipsToolchains' | 'fetchesToolchains' | 'fetchedPercent'>
-}
-
-/** Sets up the shipping of toolchains. */
-export function makeShipping(basics: NodeBasics, parts: ShippingParts): Shipping {
+/** Sets up the shipping of toolchains. `inUse` is the client's half, and `shipped` the worker's, if it runs peers' compilers. */
+export function makeShipping(basics: NodeBasics, parts: ShippingParts) {
   const { clock, log, settings, stateDirectory, table } = basics
   const { mesh, distrusted, runner, changed } = parts
   const { processes, toolchains } = parts.compilers

@@ -9,19 +9,13 @@ import {
   type VerificationComponents,
 } from '../execution/verification/verification.ts'
 import type { PeerId } from '../protocols/mesh.ts'
-import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { distrustList } from '../status/distrust-listing.ts'
-import type { History } from '../status/history/history.ts'
 import { JOBS_LISTED_MAX } from '../status/job-listing.ts'
 import { type BuildChecks, faultyPeers } from '../status/verification.ts'
-import type { SharedCache } from './make-cache.ts'
-import type { NodeBasics } from './node-basics.ts'
+import type { Answers, NodeBasics } from './node-basics.ts'
+import type { NodeParts } from './node-parts.ts'
 
-export interface VerificationParts {
-  readonly mesh: { readonly self: PeerId }
-  readonly peers: Pick<PeerTable, 'get'>
-  readonly shared: Pick<SharedCache, 'provenance'>
-  readonly history: Pick<History, 'producedBy'>
+export interface VerificationParts extends NodeParts, Pick<VerificationComponents, 'hasIdleCore'> {
   readonly runInBackground: RunInNode
 }
 
@@ -33,13 +27,7 @@ type Client = Omit<
 /** Starts checking the results of peers. */
 export function startVerification(
   { settings, stateDirectory, version, stops }: NodeBasics,
-  {
-    mesh,
-    peers,
-    shared,
-    hasIdleCore,
-    runInBackground,
-  }: VerificationParts & Pick<VerificationComponents, 'hasIdleCore'>,
+  { mesh, peers, shared, hasIdleCore, runInBackground }: VerificationParts,
   client: Client,
 ): Verification {
   const isAlike = (peer: PeerId) => {
@@ -63,10 +51,8 @@ export function startVerification(
 }
 
 /** Handlers for the requests of `hg` and `hgbuild` about wrong results, by request name. */
-export function verificationAnswers(
-  verification: Verification,
-  { mesh, shared: { provenance }, history }: VerificationParts,
-): readonly (readonly [string, (args: unknown) => unknown])[] {
+export function verificationAnswers(verification: Verification, { mesh, shared, history }: NodeParts): Answers {
+  const { provenance } = shared
   const faulty = (isWanted: (id: string) => boolean) =>
     faultyPeers({
       distrusted: distrustList(provenance).filter(({ id }) => isWanted(id)),

@@ -1,44 +1,30 @@
 import { delimiter } from 'node:path'
-import type { CompilerRunner } from '../action/runner.ts'
 import type { ByteBudget } from '../base/async/byte-budget.ts'
-import type { SyncFiles } from '../base/files/sync-files.ts'
 import { TOOLCHAINS_MAX } from '../base/limits/limits.ts'
 import { DEFAULT_TOOL, TOOL_NAMES, type ToolName, toolOf } from '../base/programs/tool-names.ts'
-import type { Cache } from '../cache/cache.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import { sandboxProof } from '../sandbox/sandbox-proof.ts'
-import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import type { RecentClients } from '../scheduler/peers/recent-clients.ts'
 import { Queries } from '../toolchain/queries.ts'
 import { scratchParent } from '../toolchain/scratch-folder.ts'
 import { searchFolders } from '../toolchain/toolchain-discovery.ts'
-import type { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
 import { forEachTool, kindOf, TOOLS } from '../tools/registry.ts'
 import { compileRequests } from '../worker/compile-requests.ts'
 import type { LentSlots } from '../worker/lent-slots.ts'
 import { Worker } from '../worker/worker.ts'
 import { WorkerCache } from '../worker/worker-cache.ts'
 import { WorkerHealth } from '../worker/worker-health.ts'
-import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
-import type { SharedCache } from './make-cache.ts'
-import type { Compilers } from './make-compilers.ts'
 import { makeShipping } from './make-shipping.ts'
 import type { NodeBasics } from './node-basics.ts'
+import type { NodeParts } from './node-parts.ts'
 
-export interface WorkerParts {
-  readonly mesh: Libp2pMesh
-  readonly peers: PeerTable
-  readonly runner: CompilerRunner
-  readonly compilers: Compilers
+export interface WorkerParts extends NodeParts {
   readonly slots: LentSlots
   /** Whether the machine takes work from others at present. */
   readonly isAvailable: () => boolean
   readonly onServed: (client: string, cpuMs: number) => void
   readonly onPeakMemory: (bytes: number) => void
-  readonly files: SyncFiles
-  readonly cache: Cache
-  readonly shared: SharedCache
   readonly clients: RecentClients
   readonly inputs: ByteBudget
   readonly sandboxHelper: string
@@ -49,25 +35,12 @@ export interface WorkerParts {
 /** Creates the worker, which compiles for peers, and its health check. */
 export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   const { clock, log, stateDirectory, stops } = basics
-  const { mesh, runner, compilers, files, cache, shared, inputs, changed } = parts
+  const { mesh, runner, compilers, cache, shared, inputs, changed } = parts
   const { processes, toolchains, watch } = compilers
-  const proofComponents = {
-    kindOf,
-    runner,
-    processes,
-    toolchains,
-    contents: cache.blobs,
-    temporaryFolder: scratchParent(stateDirectory),
-  }
+  const temporaryFolder = scratchParent(stateDirectory)
+  const prove = sandboxProof({ kindOf, runner, processes, toolchains, contents: cache.blobs, temporaryFolder })
   const all = () => toolchains.ofAllTools()
-  const health = new WorkerHealth({
-    clock,
-    log,
-    runner,
-    toolchains: { all },
-    prove: sandboxProof(proofComponents),
-    changed,
-  })
+  const health = new WorkerHealth({ clock, log, runner, toolchains: { all }, prove, changed })
   const { safeOptions, runUnlistedOptions } = basics.settings
   const observes = runUnlistedOptions && runner.sandbox.kind === 'namespaces'
   const unlisted = { safeOptions, observes }
@@ -79,10 +52,10 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
     toolchains,
     queries: new Queries({ clock, processes }),
     blobs: cache.blobs,
-    scratchFolder: proofComponents.temporaryFolder,
+    scratchFolder: temporaryFolder,
   }
   const tools = forEachTool((tool) => tool.worker(host))
-  const identified = identifyOnDemand({ ...parts, toolchains })
+  const identified = identifyOnDemand(parts)
   basics.flushes.add(identified)
   // A path from a peer is looked up only among known compilers, since identifying a program runs it.
   const knownAt = async (driver: string) => {
@@ -109,7 +82,7 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
       libraryFoldersOf: (toolchain) => toolchains.libraryFoldersOf(toolchain),
     },
     contents: cache.blobs,
-    files,
+    files: basics.treeFiles,
     table: basics.table,
     cache: new WorkerCache({ clock, self: mesh.self, members, claims, cache: shared.forWorker }),
     health,
@@ -140,17 +113,8 @@ export function makeWorker(basics: NodeBasics, parts: WorkerParts) {
   return { worker, health, shipping, offered, start }
 }
 
-interface ToolsOnDemandComponents {
-  readonly peers: Pick<PeerTable, 'subscribe' | 'get'>
-  readonly toolchains: Pick<ToolchainRegistry, 'ofProgram'>
-  /** Whether the machine takes work from others at present. */
-  readonly isAvailable: () => boolean
-  /** Called when there may be a new toolchain to announce. */
-  readonly changed: () => void
-}
-
 /** Identifies this machine's toolchains of a costly tool once a peer has one. Returns a function that waits for that. */
-function identifyOnDemand({ peers, toolchains, isAvailable, changed }: ToolsOnDemandComponents): () => Promise<void> {
+function identifyOnDemand({ peers, compilers, isAvailable, changed }: WorkerParts): () => Promise<void> {
   const unused = new Set(TOOL_NAMES.filter((tool) => TOOLS[tool].toolchains.findOnDemand))
   let identifying = Promise.resolve()
   const heard = (peer: PeerId) => {
@@ -161,7 +125,7 @@ function identifyOnDemand({ peers, toolchains, isAvailable, changed }: ToolsOnDe
       unused.delete(tool)
       const folders = searchFolders((process.env['PATH'] ?? '').split(delimiter))
       for (const driver of TOOLS[tool].toolchains.findOnDemand?.(folders) ?? [])
-        identifying = identifying.then(() => toolchains.ofProgram(driver)).then(changed)
+        identifying = identifying.then(() => compilers.toolchains.ofProgram(driver)).then(changed)
     }
   }
   peers.subscribe({ joined: heard, changed: heard })

@@ -1,7 +1,12 @@
 import { text } from '../base/data/shape.ts'
 import type { SavedStateComponents } from '../base/state/saved-state.ts'
+import { stateFile } from '../base/state/state-files.ts'
 import { SavedMap } from '../cache/saved-map.ts'
 import type { UnreachedPeer } from '../status/unreached.ts'
+import type { Rotation } from './make-rotation.ts'
+import type { Answers, NodeBasics } from './node-basics.ts'
+import type { NodeParts } from './node-parts.ts'
+import { keyLocation } from './settings/key-location.ts'
 
 export interface MeshNewsComponents extends SavedStateComponents {
   readonly unreached: () => readonly UnreachedPeer[]
@@ -66,4 +71,30 @@ function nearbyNotice(nearby: readonly UnreachedPeer[]): string {
 function listed(names: readonly string[]): string {
   const more = names.length - NAMES_SHOWN
   return `${names.slice(0, NAMES_SHOWN).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
+}
+
+/** Handlers for the requests about machines that are no members: to list them, to invite them, and to name them in a summary. */
+export function neighbourAnswers(
+  { clock, log, settings, stateDirectory, stops }: NodeBasics,
+  { mesh, membership, shared, cache }: NodeParts,
+  { neighbours }: Rotation,
+): Answers {
+  const news = new MeshNews({
+    clock,
+    log,
+    file: stateFile(log, stateDirectory, 'mesh-news.cbor'),
+    unreached: neighbours.unreached,
+    joins: membership.joins,
+    hasMembers: () => keyLocation(stateDirectory, settings).hasMembers,
+    formerPeers: () => [...(cache.rules.withheld ?? [])].flatMap((id) => shared.provenance.names.get(id) ?? []),
+  })
+  stops.add(() => news.flush())
+  return [
+    ['unreached-peers', neighbours.unreached],
+    ['nearby-peers', () => mesh.refresh().then(neighbours.unreached)],
+    ['look-for-peers', neighbours.look],
+    ['mesh-news', () => news.take()],
+    ['upgrade-news', () => news.takeUpgrade()],
+    ...membership.answers(mesh),
+  ]
 }

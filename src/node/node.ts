@@ -23,6 +23,7 @@ import { notJoined } from '../status/not-joined.ts'
 import { meshStatus, type NodeFacts, nodeStatus, type SeenMesh, workerList } from '../status/snapshot.ts'
 import { LentSlots } from '../worker/lent-slots.ts'
 import { answers } from './answers.ts'
+import { answerPause, followAvailability, startAvailability } from './availability.ts'
 import { gatheringOf } from './gathering.ts'
 import { joinMesh } from './join-mesh.ts'
 import { recordJoinTimes } from './join-times.ts'
@@ -34,7 +35,6 @@ import { machineMemory, memoryBytes } from './machine/machine-memory.ts'
 import { MemorySlots } from './machine/memory-slots.ts'
 import { heapMaxBytes, ownHeap, returnSpareMemory } from './machine/spare-memory.ts'
 import { startAgent } from './make-agent.ts'
-import { answerPause, followAvailability, startAvailability } from './make-availability.ts'
 import { openCache, shareCache } from './make-cache.ts'
 import { makeCompilers } from './make-compilers.ts'
 import { shareActivity, startHistory } from './make-history.ts'
@@ -44,7 +44,7 @@ import { makeProcesses } from './make-processes.ts'
 import { noteSettings } from './make-repeats.ts'
 import { makeRotation } from './make-rotation.ts'
 import { makeWorker } from './make-worker.ts'
-import { neighbourAnswers } from './neighbour-answers.ts'
+import { neighbourAnswers } from './mesh-news.ts'
 import { makeBasics, type NodeBasics } from './node-basics.ts'
 import type { NodeEnding, NodeInit, RunningNode } from './running-node.ts'
 import { servePages } from './serve-pages.ts'
@@ -70,20 +70,9 @@ export async function startNode(settings: Settings, init: NodeInit): Promise<Run
 }
 
 /** The composition root: creates the components, wires them together and starts them in order. */
-async function startParts(
-  basics: NodeBasics,
-  {
-    sandboxHelper,
-    followLibrary,
-    launcher,
-    pageFolder,
-    renewsIdentity,
-    builds,
-    membership: membershipInit,
-    answers: more = new Map(),
-  }: NodeInit,
-): Promise<RunningNode> {
-  const { clock, random, log, settings, stateDirectory, version, stops, treeFiles: files } = basics
+async function startParts(basics: NodeBasics, init: NodeInit): Promise<RunningNode> {
+  const { sandboxHelper, followLibrary, launcher, pageFolder, builds } = init
+  const { clock, random, log, settings, stateDirectory, version, stops } = basics
   const startedAt = clock.wallTime()
   const cpu = machineCpu(clock)
   const processor = { coreSpeed: coreSpeed(() => clock.now()), cpuModel: cpuModel() }
@@ -92,14 +81,12 @@ async function startParts(
   const memorySlots = new MemorySlots({ clock, slots, memory })
   const localSlots = new Slots(cpu.cores + LOCAL_SLOTS_EXTRA)
   const lightSlots = new Slots(cpu.cores + LIGHT_SLOTS_EXTRA)
-  const lentSlots = new LentSlots(
-    { slots, own: localSlots },
-    {
-      get cores() {
-        return Math.max(cpu.cores, settings.slots)
-      },
+  const lending = {
+    get cores() {
+      return Math.max(cpu.cores, settings.slots)
     },
-  )
+  }
+  const lentSlots = new LentSlots({ slots, own: localSlots }, lending)
 
   const { runInNode, runInBackground, queriesUntil } = makeProcesses(basics, launcher)
   const compilers = makeCompilers(basics, {
@@ -114,7 +101,7 @@ async function startParts(
     isNeeded: () => isMeshInUse(loadInterest, peers),
     isGathering: () => isGathering(),
   })
-  const membership = await makeMembership(basics, membershipInit)
+  const membership = await makeMembership(basics, init.membership)
   const cache = await openCache(basics)
   const runner = await createSandboxRunner(
     { clock, random, log },
@@ -135,9 +122,11 @@ async function startParts(
   // Compiles for peers are not subtracted: local builds take priority.
   const freeCores = (): number => Math.round(cpu.cores - machine.loadByOthers) - localSlots.used
   const isBuilding = (): boolean => ahead?.builds.any === true
-  const shared = shareCache(basics, { cache, mesh, sessions, peers, membership, isBuilding, freeCores })
+  const network = { mesh, sessions, peers, membership }
+  const shared = shareCache(basics, { ...network, cache, isBuilding, freeCores })
   const { privacy, whyUnsafe } = makePrivacy(basics, shared, membership, history)
-  const rotation = makeRotation(basics, { mesh, peers, provenance: shared.provenance, membership })
+  const parts = { ...network, compilers, runner, cache, shared, privacy, jobs, history, recorder, lost, nameOf }
+  const rotation = makeRotation(basics, parts)
   const self = { id: mesh.self, coordinatorRole: settings.coordinatorRole, startedAt, user: process.getuid?.() }
   const coLocated = new CoLocatedNodes({ peers, self, isHere: (peer) => mesh.isHere(peer) })
   const availability = startAvailability(basics, coLocated, sandboxHelper)
@@ -146,21 +135,15 @@ async function startParts(
   const changed = () => announcer.changed()
   const inputs = new ByteBudget(Math.min(INPUTS_HELD_MAX_BYTES, INPUTS_HELD_MEMORY_SHARE * memoryBytes()))
   const { worker, health, shipping, ...offering } = makeWorker(basics, {
+    ...parts,
     sandboxHelper,
     inputs,
-    mesh,
-    peers,
-    runner,
-    compilers,
     slots: lentSlots,
     isAvailable,
     onServed: (peer, cpuMs) => {
       if (peer !== mesh.self) history.addServed(jobs.addServed(nameOf(peer), cpuMs), cpuMs)
     },
     onPeakMemory: (bytes) => memorySlots.record(bytes),
-    files,
-    cache,
-    shared,
     clients,
     changed,
   })
@@ -237,8 +220,8 @@ async function startParts(
     unsafe: whyUnsafe() ?? null,
   })
 
-  const activity = shareActivity(basics, { mesh, sessions, peers, jobs, history, recorder, privacy, nameOf })
-  const storage = storageAnswers(basics, { ...shared, cache, jobs, storageKey: membership.storageKey })
+  const activity = shareActivity(basics, parts)
+  const storage = storageAnswers(basics, parts)
   const ending = Promise.withResolvers<NodeEnding>()
   const isUsable = (peer: KnownPeer) => !coLocated.has(peer) && !shared.provenance.distrusted.has(peer.id)
   const elsewhere: Pick<PeerTable, 'alive' | 'schedulable' | 'subscribe'> = {
@@ -247,9 +230,7 @@ async function startParts(
     subscribe: (listener) => peers.subscribe(listener),
   }
   const { server, ahead, repeatedAt, sampling, forget, leaveToLaunchers } = await startAgent(basics, {
-    mesh,
-    sessions,
-    peers,
+    ...parts,
     elsewhere,
     own: {
       self: mesh.self,
@@ -267,55 +248,39 @@ async function startParts(
     usableMemoryBytes: () => usableBytes(memory()),
     countedAhead: (change) => history.addAhead(change),
     loadInterest,
-    compilers,
     toolchainsInUse: shipping.inUse,
     launcher,
     runInNode,
     runInBackground,
     followLibrary,
-    files,
-    shared,
-    privacy,
-    jobs,
-    history,
     localSlots,
     lightSlots,
     cores: cpu.cores,
     processor,
     freeCores,
     builds,
-    answers: (ahead, speculator, tools) =>
-      answers({
+    answers: (ofAgent) => [
+      ...(init.answers ?? []),
+      ...shipping.answers,
+      ...rotation.answers,
+      ...storage,
+      ['pause', (args) => answerPause(availability, args)],
+      ...neighbourAnswers(basics, parts, rotation),
+      ...answers({
+        ...parts,
+        ...ofAgent,
+        clock,
         builds,
-        ahead,
-        speculator,
-        tools,
         facts,
         mesh: seen,
-        lost,
-        jobs,
-        history,
-        recorder,
         lastCall: lastCalls({ jobs, history, cache: shared.compiles }),
-        privacy,
         activity: activity.forUser,
         loadInterest,
-        cache,
         toolchains: { ...compilers, unidentified: () => compilers.toolchains.unidentified() },
-        nameOf,
-        clock,
-        now: () => clock.wallTime(),
         lookAround: () => void mesh.refresh(),
         stop: () => ending.resolve('done'),
-        more: [
-          ...more,
-          ...shipping.answers,
-          ...rotation.answers,
-          ...storage,
-          ['pause', (args) => answerPause(availability, args)],
-          ...neighbourAnswers(basics, { ...shared.provenance, ...rotation, mesh, membership, rules: cache.rules }),
-        ],
       }),
+    ],
   })
 
   let entriesUsedAt = clock.now()
@@ -327,16 +292,13 @@ async function startParts(
   }
   const own = { '/status': () => meshStatus(facts(), seen()), '/workers': workers }
   httpPort = await servePages(basics, {
-    mesh,
-    sessions,
+    ...parts,
     coordinator,
     own,
-    entries: shared.entries,
     used: () => {
       entriesUsedAt = clock.now()
     },
     activity,
-    lost,
     headers: { history, memory: ahead?.memory },
     metrics: {
       totals: jobs.totals,
@@ -373,11 +335,9 @@ async function startParts(
     idle.then(() => ending.resolve(how), ending.reject)
   }
   if (settings.idleExitMs > 0) endWhenIdle(settings.idleExitMs, 'done')
-  if (renewsIdentity) mesh.cloned.then(() => endWhenIdle(RENEWAL_IDLE_MS, 'renewed'), ending.reject)
+  if (init.renewsIdentity) mesh.cloned.then(() => endWhenIdle(RENEWAL_IDLE_MS, 'renewed'), ending.reject)
 
   return {
-    id: mesh.self,
-    name: settings.name,
     port: mesh.port(),
     httpPort,
     meshKey: membership.meshKey,

@@ -1,14 +1,9 @@
 import type { BuildStarter } from '../agent/build-launcher.ts'
-import type { Logger } from '../base/log.ts'
 import type { NodeStatus } from '../status/snapshot.ts'
 import type { MembershipInit } from './make-membership.ts'
+import type { Answers, BasicsInit } from './node-basics.ts'
 
-export interface NodeInit {
-  /** The state directory (identity, socket, logs). It exists already. */
-  readonly stateDirectory: string
-  /** The configured state directory. It differs from `stateDirectory` only when a fallback is in use. */
-  readonly known: string
-  readonly log: Logger
+export interface NodeInit extends BasicsInit {
   /** Path of the native sandbox helper; it may be absent. */
   readonly sandboxHelper: string
   /** Path of the library that follows compiler wrappers; it may be absent. */
@@ -17,13 +12,12 @@ export interface NodeInit {
   readonly launcher?: string
   /** Directory of the web page's files; it may be absent. */
   readonly pageFolder: string
-  readonly version: string
   /** Whether the node may exit, to be restarted with a new identity, if another machine has the same identity. */
   readonly renewsIdentity: boolean
   readonly builds: BuildStarter
   readonly membership: MembershipInit
   /** Handlers for local requests that concern the process around the node. */
-  readonly answers?: ReadonlyMap<string, (args: unknown) => unknown>
+  readonly answers?: Answers
 }
 
 /** Why a node exited by itself. After `renewed` it is restarted. */
@@ -31,8 +25,6 @@ export type NodeEnding = 'done' | 'renewed'
 
 /** Handle of a started node. */
 export interface RunningNode {
-  readonly id: string
-  readonly name: string
   /** The bound mesh and HTTP ports. They differ from the configured ones if those were taken. A node that stays off the network has the mesh port 0. */
   readonly port: number
   readonly httpPort: number

@@ -1,7 +1,5 @@
 import { remoteUser, type TcpConnection } from '../base/system/tcp-user.ts'
 import { userId } from '../base/system/user-id.ts'
-import type { MeshEntries } from '../cache/mesh/mesh-entries.ts'
-import type { SessionPool } from '../protocols/session-pool.ts'
 import { STATUS_PROTOCOL } from '../protocols/status.ts'
 import type { Coordinator } from '../scheduler/peers/election.ts'
 import { activityPages } from '../status/activity-pages.ts'
@@ -11,24 +9,19 @@ import type { HeaderCostsComponents } from '../status/header-costs.ts'
 import { headersPage } from '../status/headers-page.ts'
 import { startStatusServer } from '../status/http.ts'
 import { LiveFeed } from '../status/live-feed.ts'
-import type { LostPeers } from '../status/lost-peers.ts'
 import type { MetricsComponents } from '../status/metrics.ts'
 import { metricsPage } from '../status/metrics-page.ts'
 import { pageFiles } from '../status/page-files.ts'
 import type { OwnPages } from '../status/pages.ts'
-import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { Activities } from './make-history.ts'
 import type { NodeBasics } from './node-basics.ts'
+import type { NodeParts } from './node-parts.ts'
 import { ensureHttpToken } from './settings/http-token.ts'
 
-export interface PagesParts {
-  readonly mesh: Libp2pMesh
-  readonly sessions: SessionPool
+export interface PagesParts extends NodeParts {
   readonly coordinator: Coordinator
   readonly own: OwnPages
-  readonly entries: MeshEntries
   readonly activity: Pick<Activities, 'forPages' | 'isPageLocal'>
-  readonly lost: Pick<LostPeers, 'missing'>
   readonly headers: HeaderCostsComponents
   readonly metrics: MetricsComponents
   /** Directory of the built web page. */
@@ -42,7 +35,8 @@ export async function servePages(
   { clock, random, log, settings, stateDirectory, version, stops }: NodeBasics,
   parts: PagesParts,
 ): Promise<number> {
-  const { mesh, sessions, coordinator, own, entries, used, metrics, pageFolder } = parts
+  const { mesh, sessions, coordinator, own, used, metrics, pageFolder } = parts
+  const { entries } = parts.shared
   const { forPages: activity, isPageLocal } = parts.activity
   mesh.handle(STATUS_PROTOCOL, statusHandler({ clock, own }))
   const other = () => (coordinator.serving ? undefined : coordinator.current)

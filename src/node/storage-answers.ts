@@ -3,7 +3,6 @@ import { added, fields, flag, type Shaped, text, word } from '../base/data/shape
 import { messageOf } from '../base/errors.ts'
 import { runArchiveTask } from '../cache/archive.ts'
 import { type Connection, isUploading } from '../cache/remote/storages.ts'
-import type { JobLog } from '../execution/calls/job-log.ts'
 import { isNamedDestinations } from '../execution/privacy/named-destinations.ts'
 import {
   type ArchiveProgress,
@@ -12,19 +11,9 @@ import {
   type StorageStatus,
 } from '../status/storage-listing.ts'
 import { signatureChecks } from './libp2p/peer-signatures.ts'
-import type { RuledCache, SharedCache } from './make-cache.ts'
-import type { NodeBasics } from './node-basics.ts'
+import type { Answers, NodeBasics } from './node-basics.ts'
+import type { NodeParts } from './node-parts.ts'
 import { isHexKey } from './settings/mesh-key.ts'
-
-export interface StorageAnswersParts
-  extends Pick<
-    SharedCache,
-    'compiles' | 'storages' | 'destinations' | 'resultFolders' | 'recentManifests' | 'fitFor' | 'packs'
-  > {
-  readonly cache: RuledCache
-  readonly jobs: Pick<JobLog, 'over'>
-  readonly storageKey: Uint8Array | undefined
-}
 
 /** How long a query waits for its work before it reports the progress. Shorter than the request timeout of `hg`. */
 const POLL_MS = 500
@@ -40,21 +29,9 @@ const isStorageQuery = fields({
 })
 
 /** The queries about a build's destinations, the remote storage and archives. */
-export function storageAnswers(
-  { clock, settings, stops }: NodeBasics,
-  {
-    cache,
-    compiles,
-    storages,
-    destinations,
-    resultFolders,
-    recentManifests,
-    fitFor,
-    packs,
-    jobs,
-    storageKey,
-  }: StorageAnswersParts,
-): readonly (readonly [string, (args: unknown) => unknown])[] {
+export function storageAnswers({ clock, settings, stops }: NodeBasics, parts: NodeParts): Answers {
+  const { cache, jobs, membership } = parts
+  const { compiles, storages, destinations, resultFolders, recentManifests, fitFor, packs } = parts.shared
   const poll = <T>(work: Promise<T>) => withDeadline(clock, POLL_MS, undefined, () => work).catch(() => undefined)
 
   /** The connections that a query is about, the caller's own first. */
@@ -124,7 +101,7 @@ export function storageAnswers(
       const parts = {
         cache,
         rules: cache.rules,
-        meshKey: hasOwnKey(request) ? Buffer.from(request.meshKey, 'hex') : storageKey,
+        meshKey: hasOwnKey(request) ? Buffer.from(request.meshKey, 'hex') : membership.storageKey,
         signatures: signatureChecks(),
         markedKeys: () => resultFolders.markedKeys(),
         maxBytes: settings.cacheSize,

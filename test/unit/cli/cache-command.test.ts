@@ -36,7 +36,6 @@ function asked(cache: Cache | undefined): AskAgent {
   const questions = answers({
     lost: { missing: () => [], during: () => [] },
     clock: systemClock,
-    now: unused,
     nameOf: unused,
     history,
     lastCall: unused,

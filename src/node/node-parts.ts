@@ -1,0 +1,23 @@
+import type { CompilerRunner } from '../action/runner.ts'
+import type { JobLog } from '../execution/calls/job-log.ts'
+import type { Privacy } from '../execution/privacy/privacy.ts'
+import type { BuildRecorder } from '../status/history/build-recorder.ts'
+import type { History } from '../status/history/history.ts'
+import type { LostPeers } from '../status/lost-peers.ts'
+import type { MeshParts } from './join-mesh.ts'
+import type { RuledCache, SharedCache } from './make-cache.ts'
+import type { Compilers } from './make-compilers.ts'
+
+/** The components that exist before the worker and the agent, which are built from them. */
+export interface NodeParts extends MeshParts {
+  readonly compilers: Compilers
+  readonly runner: CompilerRunner
+  readonly cache: RuledCache
+  readonly shared: SharedCache
+  readonly privacy: Privacy
+  readonly jobs: JobLog
+  readonly history: History
+  readonly recorder: BuildRecorder
+  readonly lost: LostPeers
+  readonly nameOf: (peer: string) => string
+}
