@@ -59,6 +59,7 @@ export async function hedge(
     }
   }
 
+  const isStarved = relativeSpeeds.isStarved(first.peer)
   const onIdlePeer = (): Runner<End> | 'local' | undefined => {
     const excluded = new Set([...tried, ...running.keys(), ...failures.keys(), ...unsuitable])
     const placement = placementOf(components, job, search, tried)
@@ -67,7 +68,8 @@ export async function hedge(
     // A replica that is asked to look the result up would wait for the slow attempt.
     const { cache: _, ...command } = search.action.command
     const again = { to: search.to, action: { ...search.action, command } }
-    if (actionFor(job, again, idle.peer) !== undefined) return onPeer(again.action, idle)
+    const isNoBetter = isStarved && relativeSpeeds.isStarved(idle.peer)
+    if (!isNoBetter && actionFor(job, again, idle.peer) !== undefined) return onPeer(again.action, idle)
     unsuitable.add(idle.peer)
     idle.release()
     return undefined
@@ -80,7 +82,7 @@ export async function hedge(
     // A build's first estimates can be far too low, which the other compiles have shown by now.
     const growth = Math.max(1, costs.estimate(action.size) / Math.max(1, firstCostMs))
     const overdueTimes = (clock.now() - begun) / overdueMs(components, growth * first.expectedMs)
-    if (growth > 1 && overdueTimes < 1) return undefined
+    if (growth > 1 && overdueTimes < 1 && !isStarved) return undefined
     const idle = onIdlePeer()
     if (typeof idle === 'function') return idle
     if (!mayRunLocally || (idle === undefined && overdueTimes < OVERDUE_LOCAL_TIMES)) return undefined
@@ -100,8 +102,13 @@ export async function hedge(
   }
 
   const attempt = onPeer(search.action, first, joined)
+  // That a starved peer is expected to take long is no reason to leave the job there while another machine is idle.
   const race = {
-    patienceMs: overdueMs(components, first.expectedMs),
+    patienceMs: overdueMs(
+      components,
+      isStarved ? firstCostMs / relativeSpeeds.asLocal(first.peer, 1) : first.expectedMs,
+    ),
+    elapsedMs: isStarved && joined ? begun - joined.since : 0,
     waits: first.waits,
     substitute,
     hedge: secondAttempt,

@@ -10,6 +10,8 @@ export type Runner<T> = (signal: AbortSignal, win: () => void) => Promise<T | un
 export interface RaceInit<T> {
   /** How long an attempt may take before it is hedged. */
   readonly patienceMs: number
+  /** How much of that time the first attempt has used already. */
+  readonly elapsedMs?: number
   /** Returns a further attempt, if there is an idle slot for one. */
   readonly hedge: () => Runner<T> | undefined
   /** Whether the first attempt is surely still queued. */
@@ -43,7 +45,7 @@ export async function raceOverdue<T>(
   const { patienceMs, hedge } = init
   const watching = (async () => {
     const patientMs = await substituted(clock, race, init)
-    await clock.sleep(patienceMs - patientMs, race.over)
+    await clock.sleep(Math.max(0, patienceMs - patientMs), race.over)
     for (let hedges = 0; hedges < OVERDUE_HEDGES_MAX;) {
       const next = hedge()
       if (next !== undefined) {
@@ -62,10 +64,10 @@ export async function raceOverdue<T>(
 async function substituted<T>(
   clock: Clock,
   race: Race<T>,
-  { patienceMs, waits = () => false, substitute = () => undefined }: RaceInit<T>,
+  { patienceMs, elapsedMs = 0, waits = () => false, substitute = () => undefined }: RaceInit<T>,
 ): Promise<number> {
-  if (!waits()) return 0
-  const since = clock.now()
+  if (!waits()) return elapsedMs
+  const since = clock.now() - elapsedMs
   await clock.sleep(STUCK_MS, race.over)
   while (waits() && clock.now() - since + LOOK_MS < patienceMs) {
     const next = substitute()

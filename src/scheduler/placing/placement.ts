@@ -5,6 +5,7 @@ import type { PeerId } from '../../protocols/mesh.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { type CompatibleTerms, hasCompatible, paysOff } from './compatible-terms.ts'
 import { capacity, type PlacementPeer } from './peer-loads.ts'
+import { STARVED } from './relative-speeds.ts'
 
 /** In the order of their priority: a build's call, a guess, a second attempt, and work for idle slots such as a compile on save. */
 export const JOB_KINDS = ['call', 'guess', 'hedge', 'idle'] as const
@@ -99,9 +100,11 @@ export function place(
   const isOpen = (peer: PlacementPeer) => freeSlots(peer) > peer.lent || (job.isCritical && peer.speed > 1)
   const hasCore = local.freeCores >= 1 && !(kind === 'guess' && usable.some((peer) => isAsGood(peer) && isOpen(peer)))
   const mayStay = hasCore && !job.prefersPeer
-  // Slower machines only get what would have to wait locally. Their announced speed decides, as measured times are too noisy.
+  // Slower machines only get what would have to wait locally. Measured times are noisy, so the announced speed
+  // decides unless they are far off.
+  const slowestTimes = kind === 'hedge' ? FAR_SLOWER : STARVED
   const keepsUp = (peer: PlacementPeer) =>
-    peer.speed >= local.relativeSpeed && (kind !== 'hedge' || FAR_SLOWER * peer.relativeSpeed > local.relativeSpeed)
+    peer.speed >= local.relativeSpeed && slowestTimes * peer.relativeSpeed > local.relativeSpeed
   const candidates = mayStay ? usable.filter(keepsUp) : usable
   if (candidates.length === 0) return stays('slower')
   if (mayStay && job.brief && TOLERANCE * local.relativeSpeed >= 1) return stays('brief')

@@ -47,6 +47,10 @@ export interface ReplayInit extends Pick<FakePreprocessorInit, 'inGroup'> {
   readonly jobs?: number
   /** Whether the client's compiler fails the probe for preprocessing in groups. */
   readonly lacksGroups?: boolean
+  /** Whether the build's files tell nothing, so that it has no guesses. */
+  readonly lacksGuesses?: boolean
+  /** Whether the client has compiled the same sources before. */
+  readonly knowsCosts?: boolean
   /** Varies each compile's cost by up to a tenth. */
   readonly seed?: number
 }
@@ -111,6 +115,8 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
   }
 
   const { components, treeFiles, ended } = agentBench({ clock, compileOn, cache: memoryCache() })
+  if (init.knowsCosts)
+    for (const [name, ms] of costs) components.costs.learn({ source: `${FOLDER}/${name}`, bytes: 0 }, ms)
   const argsOf = ({ source, output }: Recipe) => [NAMING + source, '-c', source, '-o', output]
   const rules = compiles.map((each) => `all: ${each.output}\n${each.output}: ; gcc ${argsOf(each).join(' ')}\n`)
   const sources = Object.fromEntries(compiles.map(({ source, sourceBytes }) => [source, ' '.repeat(sourceBytes)]))
@@ -183,7 +189,7 @@ export async function replay(build: RecordedBuild, { client = MAC, form, jobs = 
     },
     loadInterest: { during: (work) => work() },
   })
-  speculator.buildBegins('1', { words: ['make'], cwd: FOLDER })
+  if (!init.lacksGuesses) speculator.buildBegins('1', { words: ['make'], cwd: FOLDER })
   void speculator.serveSpawner('1', new FakeLauncher([]))
   const run = async (recipe: Recipe) => {
     await cpu.run(recipe.otherMs)
