@@ -15,7 +15,7 @@ export interface RawData {
 
 const HEAD = `# Benchmarks
 
-\`npm run bench -- SUITE\` measures a suite on simulated machines, and writes this page. [The method](development/benchmarks.md) describes the machines and the other tools, and [Where the time goes](development/performance.md) explains the results. A table names the first release that contains the measured commit.
+\`npm run bench -- SUITE\` measures a suite on simulated machines, and writes this page. [The method](development/benchmarks.md) describes the machines and the other tools, and [Where the time goes](development/performance.md) explains the results. This page shows only what was measured with this release.
 
 Tools take turns unless a suite says otherwise, and times are medians. **The bold figure is hybridgrid's time divided by the other tool's: below 1, hybridgrid wins.** It is the median of the rounds' ratios, followed by their range, so it can differ from the ratio of the two median times. For calls per second, higher is better. Trust ratios more than times, and expect them to move by a tenth between runs.`
 
@@ -31,7 +31,7 @@ export function benchDocument(
     return result === undefined ? [] : [suiteSection(suite, result, data)]
   })
   const missing = suites.filter((suite) => resultOf(suite) === undefined).map(({ name }) => `\`${name}\``)
-  const scope = missing.length > 0 ? [`Not measured: ${missing.join(', ')}.`] : []
+  const scope = missing.length > 0 ? [`Not measured with this release: ${missing.join(', ')}.`] : []
   return `${[HEAD, ...scope, ...sections, ...setupSection(results)].join('\n\n')}\n`
 }
 
@@ -56,18 +56,14 @@ function latestTables({ tables }: SuiteResult): readonly Table[] {
   return tables.filter(({ revision }) => revision === undefined)
 }
 
-/** The lines that the latest run left out, in one table for each revision and number of rounds. */
+/** The lines that the latest run left out, in one table for each version and number of rounds. */
 function earlierTables({ tables }: SuiteResult, versions: Versions): readonly string[] {
-  const groups = Map.groupBy(shownTables(tables), (table) => `${table.revision} ${roundsOf([table])}`)
-  const byRevision = Array.from(groups.values(), (earlier) => [earlier[0]?.revision, earlier] as const)
-  return byRevision.flatMap(([revision, earlier]) =>
-    revision === undefined
-      ? []
-      : [
-          `Measured with ${versionText(earlier, revision, versions)}, in ${counted(roundsOf(earlier), 'round')}:`,
-          suiteTable(earlier),
-        ],
-  )
+  const earlier = shownTables(tables).filter(({ revision }) => revision !== undefined)
+  const groups = Map.groupBy(earlier, (table) => {
+    const version = versionText([table], table.revision ?? '', versions)
+    return `Measured with ${version}, in ${counted(roundsOf([table]), 'round')}:`
+  })
+  return [...groups].flatMap(([heading, group]) => [heading, suiteTable(group)])
 }
 
 /** Tools that are measured on request run once, so each table's longest row counts. */

@@ -63,6 +63,24 @@ const SOURCES: readonly HeadlineSource[] = [
     table: 'from a peer or Redis',
     rivals: { ccache: 'ccache with Redis' },
   },
+  {
+    work: 'libuv’s last 100 commits, with gcc',
+    suite: 'histories',
+    table: 'libuv with gcc -O2 (time)',
+    rivals: { ccache: 'ccache' },
+  },
+  {
+    work: 'Lua’s last 100 commits, with `clang -g`',
+    suite: 'histories',
+    table: 'Lua with clang -O2 -g (time)',
+    rivals: { ccache: 'ccache' },
+  },
+  {
+    work: 'one edited C++ source, with `--incremental`',
+    suite: 'incremental',
+    table: 'an edit with -O2',
+    rivals: { plain: 'plain clang' },
+  },
 ]
 
 /** The results that the README shows. Work that has not been measured is left out. */
@@ -90,7 +108,7 @@ function headlineOf(source: HeadlineSource, results: readonly SuiteResult[]): He
   }
 }
 
-const HEADER = '|Work|hybridgrid|Compared with|Relative time|Rounds|\n|---|--:|---|--:|--:|\n'
+const HEADER = '|Work|hybridgrid|Compared with|Relative time|Runs|\n|---|--:|---|--:|--:|\n'
 
 /** The README with its table rewritten from the results. */
 export function withHeadline(readme: string, results: readonly SuiteResult[]): string {

@@ -87,7 +87,9 @@ function guessLines(tables: readonly Table[]): readonly string[] {
     const percents = runs.flatMap((run) => (run.fault === null ? (unusedPercent(run) ?? []) : []))
     return percents.length === 0 ? [] : `${median(percents).toFixed(1)} % (${contender})`
   })
-  return shares.length === 0 ? [] : [`- Unused guesses, as a share of all machines' CPU time: ${shares.join(', ')}.`]
+  return shares.length === 0
+    ? []
+    : [`- Compiled ahead but not used, as a share of all machines' CPU time: ${shares.join(', ')}.`]
 }
 
 /** Names the tools that could not run, and counts each tool's measurements that were left out. */

@@ -1,8 +1,10 @@
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { packageVersion } from '../../src/cli/package-folder.ts'
 import { isSuiteResult, type SuiteResult } from '../results.ts'
 import { benchDocument, type SuiteDescription } from './bench-document.ts'
 import { CHART_FILE, headlineChart } from './chart.ts'
+import { currentResults } from './current-results.ts'
 import { headlinesOf, withHeadline } from './headline.ts'
 import { updateVersions } from './versions.ts'
 
@@ -14,7 +16,7 @@ export interface DocumentLocation {
   readonly file: string
   /** The folder in it for the figures as JSON, from which the document can be written again. */
   readonly data: string
-  /** The README, whose table and chart are written along with the document. */
+  /** The README, whose table and chart are written along with the document. Both then show only current results. */
   readonly readme?: string
 }
 
@@ -26,12 +28,13 @@ export async function keepResult({ folder, data }: DocumentLocation, result: Sui
   await rename(`${path}.new`, path) // An interrupted write must not destroy earlier results.
 }
 
-/** Writes the document from all that is kept. */
+/** Writes the document from what is kept. */
 export async function writeDocument(place: DocumentLocation, suites: readonly SuiteDescription[]): Promise<string> {
   const { folder, file, data, readme } = place
-  const results = await keptResults(place, suites)
+  const kept = await keptResults(place, suites)
   const path = join(folder, file)
-  const versions = await updateVersions(join(folder, data), results)
+  const versions = await updateVersions(join(folder, data), kept)
+  const results = readme === undefined ? kept : currentResults(kept, versions, packageVersion)
   await writeFile(path, benchDocument(suites, results, { folder: data, versions }))
   if (readme !== undefined) {
     await writeFile(readme, withHeadline(await readFile(readme, 'utf8'), results))

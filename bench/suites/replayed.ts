@@ -112,7 +112,7 @@ export const REPLAYED_SUITES: readonly Suite[] = [
       name: 'replay-first-builds',
       title: "A new node's first build (replayed)",
       question:
-        "The first row has about 1,000 sources of LLVM, in a mesh with a key. The next two have 300 scattered ones, in an open mesh. The node's main thread limits how many hits one client can serve, so in those three rows a ratio above 1 is better. The cold build has 1,000 sources and 128 cores.",
+        'A cold build has 1,000 sources of LLVM and 128 cores. Hits come from about 1,000 sources in whole directories, or else from 300 scattered ones.',
       rounds: { full: 3, quick: 1 },
       contenders: [hybridgrid, released],
     },

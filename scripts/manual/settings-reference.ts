@@ -70,7 +70,7 @@ mdns = false
 peers = ["build-box:9000"]
 \`\`\`
 
-${STATE_DIRECTORY} A setting that is on or off takes \`true\` or \`false\` in the file. Its variable also takes \`on\`, \`yes\`, \`1\` and \`off\`, \`no\`, \`0\`.
+${STATE_DIRECTORY} In the file, put Windows paths in single quotes. A setting that is on or off takes \`true\` or \`false\` there. Its variable also takes \`on\`, \`yes\`, \`1\` and \`off\`, \`no\`, \`0\`.
 
 ${nodeEntries().map(section).join('\n')}
 ## Options of hgbuild

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { benchDocument } from '../../../bench/document/bench-document.ts'
 import { CHART_FILE, headlineChart } from '../../../bench/document/chart.ts'
+import { currentResults } from '../../../bench/document/current-results.ts'
 import { figure, ratio } from '../../../bench/document/figures.ts'
 import { headlinesOf, withHeadline } from '../../../bench/document/headline.ts'
 import { suiteTable } from '../../../bench/document/suite-table.ts'
@@ -11,6 +12,7 @@ import { comingVersion, keptVersions } from '../../../bench/document/versions.ts
 import { keptResults } from '../../../bench/document/write-results.ts'
 import { isSuiteResult, type Row, type SuiteResult, type Table, withStoredTables } from '../../../bench/results.ts'
 import { SUITES } from '../../../bench/suites/all.ts'
+import { packageVersion } from '../../../src/cli/package-folder.ts'
 
 const TABLE: Table = {
   title: 'hello.c',
@@ -85,8 +87,9 @@ describe('the document', () => {
   test('in the repository is what the recorded results give', async () => {
     const folder = join(import.meta.dirname, '../../../docs')
     const read = (name: string) => readFileSync(join(folder, name), 'utf8')
-    const results = await keptResults({ folder, file: 'BENCHMARKS.md', data: 'benchmarks' }, SUITES)
+    const kept = await keptResults({ folder, file: 'BENCHMARKS.md', data: 'benchmarks' }, SUITES)
     const versions = await keptVersions(join(folder, files.folder))
+    const results = currentResults(kept, versions, packageVersion)
     const expected = benchDocument(SUITES, results, { ...files, versions })
     assert.equal(read('BENCHMARKS.md'), expected, 'run: npm run bench -- --write-only')
     assert.equal(
@@ -143,12 +146,12 @@ describe('the document', () => {
     const rows = [row('distcc', [60]), row('hybridgrid', [30, 36])]
     const result = { ...RESULT, tables: [{ ...TABLE, title: 'from scratch', rows }] }
     assert.match(benchDocument([suite], [result], files), /in 2 rounds \(distcc in 1\)\./)
-    const header = '|Work|hybridgrid|Compared with|Relative time|Rounds|\n|---|--:|---|--:|--:|\n'
+    const header = '|Work|hybridgrid|Compared with|Relative time|Runs|\n|---|--:|---|--:|--:|\n'
     assert.match(withHeadline(header, [{ ...result, suite: 'linux' }]), /\|0\.55\|1\|\n$/)
   })
 
   test('names suites that were never measured', () => {
-    assert.match(benchDocument([suite], [], files), /^Not measured: `single-file`\.$/m)
+    assert.match(benchDocument([suite], [], files), /^Not measured with this release: `single-file`\.$/m)
     assert.doesNotMatch(benchDocument([suite], [], files), /One file/)
   })
 
@@ -162,8 +165,34 @@ describe('the document', () => {
   })
 })
 
+describe('the results that the manual shows', () => {
+  const versions = { abc: '0.10.0', old: '0.9.0' }
+  const shown = (result: SuiteResult, release = '0.10.0') =>
+    currentResults([result], versions, release).flatMap(({ tables }) =>
+      tables.map(({ title, rows }) => [title, ...rows.map(({ contender }) => contender)].join(' ')),
+    )
+
+  test('leave out a suite of an earlier release, until a table is measured again', () => {
+    const stored = { ...RESULT, revision: 'old', tables: [TABLE, { ...TABLE, title: 'server.c' }] }
+    assert.deepEqual(currentResults([stored], versions, '0.10.0'), [])
+    assert.deepEqual(shown({ ...RESULT, tables: withStoredTables([TABLE], stored) }), ['hello.c distcc hybridgrid'])
+  })
+
+  test('last through patch releases, but not into the next minor one', () => {
+    assert.deepEqual(shown(RESULT, '0.10.3'), ['hello.c distcc hybridgrid'])
+    assert.deepEqual(shown(RESULT, '0.11.0'), [])
+  })
+
+  test('have no tool whose runs are older, and no earlier release to compare with', () => {
+    const distcc = row('distcc', [40])
+    const older = { ...distcc, runs: distcc.runs.map((run) => ({ ...run, revision: 'old' })) }
+    const tables = [{ ...TABLE, rows: [older, row('0.9.0', [35]), row('hybridgrid', [30])] }]
+    assert.deepEqual(shown({ ...RESULT, tables }), ['hello.c hybridgrid'])
+  })
+})
+
 describe("the README's results", () => {
-  const header = '|Work|hybridgrid|Compared with|Relative time|Rounds|\n|---|--:|---|--:|--:|\n'
+  const header = '|Work|hybridgrid|Compared with|Relative time|Runs|\n|---|--:|---|--:|--:|\n'
   const fromScratch = (suite: string, rows: readonly Row[]): SuiteResult => ({
     ...RESULT,
     suite,
