@@ -12,7 +12,7 @@ export const STORAGE_PAUSE_MS = 5_000
 /** Storage that answers no request for this long counts as hanging. It gets longer once it has answered. */
 export const STORAGE_FIRST_ANSWER_MS = 3_000
 export const STORAGE_NEXT_ANSWER_MS = 10_000
-/** Lookups wait for this long after a build has begun to load the client library and to get its credentials. */
+/** Lookups wait for this long for a build's credentials. The time to load the client library does not count. */
 export const STORAGE_SET_UP_MS = 3_000
 /** The share of a compile's expected time that its lookup may wait, if the storage has been answering within that. */
 export const LOOKUP_WAIT_COST_SHARE = 1 / 4

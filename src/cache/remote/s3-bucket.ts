@@ -7,8 +7,8 @@ import type { Operation, Request, ThreadAnswer } from './s3/s3-thread.ts'
 import { STORAGE_VARIABLES } from './storage-environment.ts'
 
 /**
- * Opens a bucket, which must be closed to free its thread. The AWS SDK reads `process.env` in many places, and only a
- * thread can have an environment of its own.
+ * Opens a bucket, which must be closed to free its thread. Resolves when that has loaded the AWS SDK. The SDK reads
+ * `process.env` in many places, and only a thread can have an environment of its own.
  */
 export async function openS3Bucket(init: S3BucketInit): Promise<Bucket> {
   let thread = new S3Thread(init)
@@ -16,6 +16,7 @@ export async function openS3Bucket(init: S3BucketInit): Promise<Bucket> {
     if (thread.hasCrashed) thread = new S3Thread(init)
     return thread.ask(operation, signal) as Promise<T>
   }
+  await ask('load', new AbortController().signal).catch(() => undefined) // The first request reports why.
   return {
     resolve: (signal) => ask<ResolvedAccess>('resolve', signal),
     get: async (name, maxBytes, signal) => (await ask<ObjectVersion>({ name, maxBytes }, signal)).content,

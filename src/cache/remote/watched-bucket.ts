@@ -45,7 +45,7 @@ export interface StorageProblem {
 export interface WatchedBucketComponents {
   readonly clock: Clock
   readonly log: Logger
-  /** Loads the client library and finds the credentials. */
+  /** Loads the client library. */
   readonly open: () => Promise<Bucket>
   /** Whether the environment has the credentials. The set-up then takes long only on a machine where compiles do too. */
   readonly hasAccessKey?: boolean
@@ -55,6 +55,14 @@ export interface WatchedBucketComponents {
 const CONFLICTS_MAX = 4
 
 type Direction = 'download' | 'upload'
+
+/** The loading of the client library, and then the request for credentials. */
+interface SetUp {
+  readonly since: number
+  /** Resolves to the time at which the library was ready to ask for them, or failed to load. */
+  readonly askedAt: Promise<number>
+  readonly done: Promise<unknown>
+}
 
 interface Failures {
   readonly inRow: number
@@ -84,7 +92,7 @@ export class WatchedBucket {
   #hasAnswered = false
   #lastDownloadMs = 0
   /** Set while the client library is loading or getting credentials. No request is sent meanwhile. */
-  #setUp: { readonly since: number; readonly done: Promise<unknown> } | undefined
+  #setUp: SetUp | undefined
   #setUpAt = Number.NEGATIVE_INFINITY
   /** Since when requests have been waiting without any of them being answered. */
   #waitingSince: number | undefined
@@ -96,11 +104,17 @@ export class WatchedBucket {
   /** Undefined if the settings are invalid, which every request reports. */
   resolve(): Promise<ResolvedAccess | undefined> {
     const signal = AbortSignal.any([this.#stopping.signal])
-    const work = async (deadline: AbortSignal) => (await this.#open(deadline)).resolve(deadline)
     const { clock } = this.#components
+    const asked = Promise.withResolvers<number>()
+    const work = async (deadline: AbortSignal) => {
+      const bucket = await this.#open(deadline)
+      asked.resolve(clock.now())
+      return bucket.resolve(deadline)
+    }
     const done: Promise<ResolvedAccess | undefined> = withDeadline(clock, STORAGE_REQUEST_MS, signal, work)
       .catch(() => undefined)
       .finally(() => {
+        asked.resolve(clock.now())
         if (this.#setUp?.done !== done) return
         // The requests that were made meanwhile have only now been sent.
         if (this.#waitingSince !== undefined && this.#waitingSince >= this.#setUp.since)
@@ -108,7 +122,7 @@ export class WatchedBucket {
         this.#setUp = undefined
         this.#setUpAt = clock.now()
       })
-    this.#setUp = { since: clock.now(), done }
+    this.#setUp = { since: clock.now(), askedAt: asked.promise, done }
     return done
   }
 
@@ -116,7 +130,9 @@ export class WatchedBucket {
   async whenSetUp(signal: AbortSignal): Promise<void> {
     if (this.#setUp === undefined) return
     const { clock, hasAccessKey } = this.#components
-    const { since, done } = this.#setUp
+    const { askedAt, done } = this.#setUp
+    const since = await untilAborted(askedAt, signal).catch(() => undefined)
+    if (since === undefined) return // The lookup was cancelled.
     const leftMs = since + (hasAccessKey ? STORAGE_REQUEST_MS : STORAGE_SET_UP_MS) - clock.now()
     if (leftMs > 0) await withDeadline(clock, leftMs, signal, () => done).catch(() => undefined)
     if (this.#setUp !== undefined && !signal.aborted && !hasAccessKey) this.#noted.set('slow-credentials', clock.now())

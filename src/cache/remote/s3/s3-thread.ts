@@ -6,6 +6,7 @@ import { storageError } from './s3-errors.ts'
 // Entry point of the thread that makes one bucket's requests. Its `process.env` has that bucket's settings.
 
 export type Operation =
+  | 'load'
   | 'resolve'
   | { readonly name: string; readonly maxBytes: number }
   | { readonly name: string; readonly bytes: Uint8Array; readonly replaces: Replaced }
@@ -32,6 +33,7 @@ async function answer(id: number, operation: Operation): Promise<ThreadAnswer> {
   const { signal } = aborting
   running.set(id, aborting)
   try {
+    if (operation === 'load') return { id, value: undefined } // Any answer shows that the library has been loaded.
     if (operation === 'resolve') return { id, value: await client.resolve(signal) }
     if ('maxBytes' in operation)
       return { id, value: await client.getVersion(operation.name, operation.maxBytes, signal) }

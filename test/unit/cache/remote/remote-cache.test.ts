@@ -22,6 +22,7 @@ function world() {
   const storage = {
     objects: new Map<string, Uint8Array>(),
     requests: [] as string[],
+    loadMs: 0,
     setUpMs: 0,
     delayMs: ROUND_TRIP_MS,
     refuses: (_request: string): boolean => false,
@@ -60,7 +61,8 @@ function world() {
     }
     return { ...outcome, totalMs: outcome.totalMs + clock.now() }
   }
-  const runner = (name: string, init?: RunnerInit) => new Runner(clock, async () => bucket, name, init)
+  const open = async () => (storage.loadMs === 0 ? bucket : clock.sleep(storage.loadMs).then(() => bucket))
+  const runner = (name: string, init?: RunnerInit) => new Runner(clock, open, name, init)
   async function fill(sources: readonly string[], init?: RunnerInit) {
     const first = runner('first', init)
     await build(first, sources)
@@ -157,6 +159,20 @@ test('getting credentials is not blamed on the storage', async () => {
     await fill(['a.c'])
     storage.setUpMs = setUpMs
     const second = runner('second', { hasAccessKey })
+    void second.remote.resolve()
+    assert.deepEqual([(await build(second, ['a.c'])).hits, second.problems], [hits, problems])
+  }
+})
+
+test('loading the client library is not blamed on the credentials', async () => {
+  for (const [setUpMs, hits, problems] of [
+    [2_500, 1, []],
+    [9_000, 0, ['slow-credentials']],
+  ] as const) {
+    const { storage, build, runner, fill } = world()
+    await fill(['a.c'])
+    Object.assign(storage, { loadMs: 8_000, setUpMs })
+    const second = runner('second')
     void second.remote.resolve()
     assert.deepEqual([(await build(second, ['a.c'])).hits, second.problems], [hits, problems])
   }
