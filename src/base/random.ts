@@ -9,7 +9,7 @@ export interface Random {
 /** The system's random source. Nothing else in `src` generates random numbers. */
 export const systemRandom: Random = {
   float: () => Math.random(),
-  hex: (count) => Buffer.from(crypto.getRandomValues(new Uint8Array(count))).toString('hex'),
+  hex: (count) => crypto.getRandomValues(new Uint8Array(count)).toHex(),
 }
 
 /** Up to `count` of the values, chosen at random and in random order. */

@@ -1,6 +1,8 @@
+import { encode } from 'cborg'
 import { bytesUpTo, count, countUpTo, flag } from '../base/data/shape.ts'
-import { ACTION_PRINTED_MAX_BYTES, SIGNATURE_MAX_BYTES } from '../base/limits/cache-limits.ts'
+import { ACTION_PRINTED_MAX_BYTES, ACTION_RESULT_MAX_BYTES, SIGNATURE_MAX_BYTES } from '../base/limits/cache-limits.ts'
 import { OUTPUT_MAX_BYTES, OUTPUTS_MAX } from '../base/limits/limits.ts'
+import { decodeCbor } from '../protocols/cbor.ts'
 import { BINARY_DIGEST, isPath } from '../protocols/common-fields.ts'
 import { isNodeId, isNodeName } from '../protocols/producer.ts'
 import { array, checked, clamped, converted, type Decoded, ifValid, map, optional, tuple } from '../protocols/schema.ts'
@@ -39,7 +41,7 @@ const ORIGIN = map({
 export type Origin = Decoded<typeof ORIGIN>
 
 /** The same on disk and on the wire. */
-export const ACTION_RESULT = checked(
+const ACTION_RESULT = checked(
   map({
     outputs: array(OUTPUT, OUTPUTS_MAX),
     stdout: bytesUpTo(ACTION_PRINTED_MAX_BYTES),
@@ -73,4 +75,33 @@ export interface ActionResults {
    * (entry.ts). Resolves to whether the key now has a result. Never rejects.
    */
   store(key: ActionKey, result: ActionResult): Promise<boolean>
+}
+
+/** A result is encoded for the disk and for each replica, but needs to be checked only once. */
+const withinLimits = new WeakSet<ActionResult>()
+
+/** Encodes a result, or returns undefined if it exceeds the limits of `decodeActionResult`. */
+export function encodeActionResult(result: ActionResult): Uint8Array | undefined {
+  const bytes = encodeUnchecked(result)
+  if (bytes.length > ACTION_RESULT_MAX_BYTES) return undefined
+  if (!withinLimits.has(result) && decodeActionResult(bytes) === undefined) return undefined
+  withinLimits.add(result)
+  return bytes
+}
+
+/** The same bytes, for a use in which nobody decodes them. */
+export function encodeUnchecked(result: ActionResult): Uint8Array {
+  return encode(ACTION_RESULT.write(result))
+}
+
+/** Decodes a result from disk or a peer, ignoring unknown fields. Returns undefined for any malformed input. */
+export function decodeActionResult(bytes: Uint8Array): ActionResult | undefined {
+  if (bytes.length > ACTION_RESULT_MAX_BYTES) return undefined
+  try {
+    const result = ACTION_RESULT.read(decodeCbor(bytes), 'result')
+    withinLimits.add(result)
+    return result
+  } catch {
+    return undefined
+  }
 }

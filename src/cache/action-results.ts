@@ -1,18 +1,14 @@
+import { hash } from 'node:crypto'
 import { lruCache } from '../base/collections/lru-cache.ts'
-import { sha256 } from '../base/data/digest.ts'
+import { SHA256_BYTES } from '../base/data/digest.ts'
 import { RESULT_RECENT_MAX_BYTES, RESULTS_RECENT_MAX } from '../base/limits/cache-limits.ts'
 import type { ActionResult, ActionResults } from './action-result.ts'
-import { decodeActionResult, encodeActionResult } from './action-result-codec.ts'
+import { decodeActionResult, encodeActionResult } from './action-result.ts'
 import type { ActionKey } from './digest.ts'
 import { supersedes } from './entry.ts'
 import type { BlobStore } from './store/blob-store.ts'
 import type { CacheFile } from './store/cache-file.ts'
 import type { CacheFiles } from './store/cache-files.ts'
-
-export interface DiskResultsComponents {
-  readonly files: CacheFiles
-  readonly blobs: BlobStore
-}
 
 /** Action results stored on disk. */
 export class DiskResults implements ActionResults {
@@ -20,7 +16,7 @@ export class DiskResults implements ActionResults {
   readonly #blobs: BlobStore
   readonly #recent = lruCache<ActionKey, ActionResult>(RESULTS_RECENT_MAX)
 
-  constructor({ files, blobs }: DiskResultsComponents) {
+  constructor({ files, blobs }: { readonly files: CacheFiles; readonly blobs: BlobStore }) {
     this.#files = files
     this.#blobs = blobs
   }
@@ -38,8 +34,7 @@ export class DiskResults implements ActionResults {
 
   /** Reads all results, or those with a wanted time of last use, oldest first. This does not count as using them. */
   *list(isWanted: (usedAt: number) => boolean = () => true): Iterable<readonly [ActionKey, ActionResult]> {
-    const files = this.#files.index.all().filter(({ area }) => area === 'results')
-    for (const file of files.sort((a, b) => a.usedAt - b.usedAt)) {
+    for (const file of this.#files.index.all('results').sort((a, b) => a.usedAt - b.usedAt)) {
       const bytes = isWanted(file.usedAt) ? this.#files.readNow(file) : undefined
       const result = bytes && resultIn(keyOf(file), bytes)
       if (result !== undefined) yield [keyOf(file), result]
@@ -58,16 +53,11 @@ export class DiskResults implements ActionResults {
     const file = this.#files.get('results', key)
     if (file === undefined) return undefined
     const result = this.#recent.get(key) ?? this.#read(key, file)
-    if (result === undefined) {
-      this.#drop(file)
-      return undefined
-    }
-    if (!this.#hasAllBlobs(result)) {
-      this.#files.takeOut(file)
-      return undefined
-    }
-    this.#files.use(file)
-    return result
+    const isUsable = result !== undefined && this.#hasAllBlobs(result)
+    if (isUsable) this.#files.use(file)
+    else if (result === undefined) this.#drop(file)
+    else this.#files.takeOut(file)
+    return isUsable ? result : undefined
   }
 
   /** Like `find`, but this does not count as using it. */
@@ -121,13 +111,11 @@ export function resultFile(key: ActionKey, result: ActionResult): Uint8Array | u
 
 /** Decodes a result file, or returns undefined if it is damaged. */
 export function resultIn(key: ActionKey, file: Uint8Array): ActionResult | undefined {
-  const encoded = file.subarray(CHECKSUM_BYTES)
-  if (Buffer.compare(file.subarray(0, CHECKSUM_BYTES), checksum(key, encoded)) !== 0) return undefined
+  const encoded = file.subarray(SHA256_BYTES)
+  if (Buffer.compare(file.subarray(0, SHA256_BYTES), checksum(key, encoded)) !== 0) return undefined
   return decodeActionResult(encoded)
 }
 
-const CHECKSUM_BYTES = 32
-
 function checksum(key: ActionKey, encoded: Uint8Array): Uint8Array {
-  return Buffer.from(sha256(Buffer.concat([Buffer.from(key, 'hex'), encoded])), 'hex')
+  return hash('sha256', Buffer.concat([Buffer.from(key, 'hex'), encoded]), 'buffer')
 }

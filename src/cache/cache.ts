@@ -1,16 +1,14 @@
 import type { ActionResults } from './action-result.ts'
 import { DiskResults } from './action-results.ts'
 import { CallRecords } from './call-records.ts'
-import { type BlobStore, DiskBlobs, type PackedBlobs } from './store/blob-store.ts'
+import { type BlobStore, DiskBlobs } from './store/blob-store.ts'
 import { CacheFiles, type CacheFilesComponents, type CacheFilesInit } from './store/cache-files.ts'
-import {
-  type CacheMaintenanceComponents,
-  CacheMaintenanceTasks,
-  type MaintenanceProgress,
-  type MaintenanceTask,
-} from './store/cache-maintenance.ts'
+import { CacheMaintenanceTasks, type MaintenanceTask } from './store/cache-maintenance.ts'
 
-export type CacheComponents = CacheFilesComponents & Pick<CacheMaintenanceComponents, 'beforeClear'>
+export interface CacheComponents extends CacheFilesComponents {
+  /** Told the keys of the results that are about to be cleared, least recently used first. Never rejects. */
+  readonly beforeClear?: (keys: readonly string[]) => Promise<void>
+}
 
 /** Cache statistics. Counters start at zero when the node starts. */
 export interface CacheStats {
@@ -31,33 +29,13 @@ export interface CacheStats {
 }
 
 /** The operations behind `hg cache`. */
-export interface CacheMaintenance {
-  stats(): CacheStats
-  /** Starts a maintenance task unless one is running. Returns the progress of whichever is running. */
-  begin(chore: MaintenanceTask): MaintenanceProgress
-  /** The progress of the current or most recent task. */
-  progress(): MaintenanceProgress | undefined
-}
+export type CacheMaintenance = Pick<Cache, 'stats' | 'begin' | 'progress'>
 
 /** This node's cache, which holds its own results and those that it stores as a replica. */
-export interface Cache extends CacheMaintenance {
-  readonly blobs: BlobStore & PackedBlobs
-  readonly results: ActionResults
-  readonly records: CallRecords
-  /** All results, including those that the rules refuse, or only those used after a time. */
-  readonly list: DiskResults['list']
-  readonly imports: Pick<CacheFiles['imports'], 'note' | 'noteFailed' | 'of' | 'saveIndex' | 'readIndex'>
-  /** Returns immediately. Lookups already find files on disk while the directories are being scanned. */
-  start(): Promise<void>
-  /** Resolves when the directory scan is complete. */
-  whenLoaded(): Promise<void>
-  readonly saveUses: CacheFiles['saveUses']
-  /** Nothing is written after this resolves. */
-  stop(): Promise<void>
-}
+export type Cache = ReturnType<typeof createCache>
 
 /** Creates the cache for a directory, which only one node may use at a time. */
-export function createCache(components: CacheComponents, init: CacheFilesInit): Cache {
+export function createCache(components: CacheComponents, init: CacheFilesInit) {
   const files = new CacheFiles(components, init)
   const blobs = new DiskBlobs({ files }, init)
   const results = new DiskResults({ files, blobs })
@@ -68,23 +46,23 @@ export function createCache(components: CacheComponents, init: CacheFilesInit): 
     verify: async (file) => file.area === 'records' || (file.area === 'blobs' ? blobs : results).verify(file),
   })
   return {
-    blobs,
-    results,
-    records: new CallRecords({ files, results }, init),
-    list: (isWanted) => results.list(isWanted),
+    blobs: blobs as BlobStore & Pick<DiskBlobs, 'readPacked' | 'writePacked'>,
+    results: results as ActionResults,
+    records: new CallRecords({ files, results }),
+    /** All results, including those that the rules refuse, or only those used after a time. */
+    list: results.list.bind(results),
     imports: files.imports,
-    stats: () => ({
-      ...init,
-      bytes: files.index.bytes,
-      ...files.index.counts,
-      ...files.counts,
-      loaded: files.loaded,
-    }),
-    begin: (chore) => maintenance.begin(chore),
+    stats: (): CacheStats => {
+      const { index, counts, loaded } = files
+      return { ...init, bytes: index.bytes, ...index.counts, ...counts, loaded }
+    },
+    begin: (chore: MaintenanceTask) => maintenance.begin(chore),
     progress: () => maintenance.progress,
+    /** Returns immediately. Lookups already find files on disk while the directories are being scanned. */
     start: () => files.start(),
     whenLoaded: () => files.whenLoaded(),
-    saveUses: () => files.saveUses(),
+    saveUses: () => files.uses.flush(),
+    /** Nothing is written after this resolves. */
     stop: async () => {
       await maintenance.stop()
       await files.stop()

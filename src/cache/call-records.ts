@@ -3,24 +3,17 @@ import type { ActionResult } from './action-result.ts'
 import type { DiskResults } from './action-results.ts'
 import type { ActionKey } from './digest.ts'
 import { isPackName } from './pack-entry.ts'
-import { pathOf, type StoreArea } from './store/cache-file.ts'
-import type { CacheFiles, CacheFilesInit } from './store/cache-files.ts'
-
-export interface CallRecordsComponents {
-  readonly files: CacheFiles
-  readonly results: Pick<DiskResults, 'find' | 'peek'>
-}
+import type { StoreArea } from './store/cache-file.ts'
+import type { CacheFiles } from './store/cache-files.ts'
 
 /** The files from which launchers repeat hits. They take a bounded share of the cache. */
 export class CallRecords {
   readonly #files: CacheFiles
-  readonly #results: Pick<DiskResults, 'find' | 'peek'>
-  readonly #folder: string
+  readonly #results: DiskResults
 
-  constructor({ files, results }: CallRecordsComponents, { folder }: CacheFilesInit) {
+  constructor({ files, results }: { readonly files: CacheFiles; readonly results: DiskResults }) {
     this.#files = files
     this.#results = results
-    this.#folder = folder
   }
 
   /** Whether the cache has ever got results from an archive. */
@@ -45,10 +38,8 @@ export class CallRecords {
 
   /** The names of the packs that were written or used after a wall time. The cache must have been loaded. */
   packsUsedSince(time: number): readonly Sha256Hex[] {
-    const files = this.#files.index.all()
-    return files.flatMap(({ area, name, usedAt }) =>
-      area === 'records' && usedAt > time && isPackName(name) ? name : [],
-    )
+    const files = this.#files.index.all('records')
+    return files.flatMap(({ name, usedAt }) => (usedAt > time && isPackName(name) ? name : []))
   }
 
   hasResult(key: ActionKey): boolean {
@@ -62,13 +53,12 @@ export class CallRecords {
 
   /** The absolute path of a file of the cache. */
   pathOf(area: StoreArea, name: Sha256Hex): string {
-    return `${this.#folder}/${pathOf(area, name)}`
+    return this.#files.pathOf({ area, name })
   }
 
   /** Marks a file that a launcher has used as the most recently used. */
   use(area: StoreArea, name: Sha256Hex): void {
-    const file = this.#files.get(area, name)
-    if (file !== undefined) this.#files.use(file)
+    this.#files.getAndUse(area, name)
   }
 
   /** The same for a result and all its blobs. */
@@ -79,7 +69,7 @@ export class CallRecords {
   /** The paths of a key's result and its blobs or, if it has none on disk, the path that it would have. */
   resultFiles(key: ActionKey): { readonly paths: readonly string[]; readonly exists: boolean } {
     const result = this.#results.find(key)
-    const paths = [pathOf('results', key), ...(result?.outputs ?? []).map(({ digest }) => pathOf('blobs', digest))]
-    return { paths: paths.map((path) => `${this.#folder}/${path}`), exists: result !== undefined }
+    const blobs = (result?.outputs ?? []).map(({ digest }) => this.pathOf('blobs', digest))
+    return { paths: [this.pathOf('results', key), ...blobs], exists: result !== undefined }
   }
 }

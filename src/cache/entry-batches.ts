@@ -1,12 +1,12 @@
 import type { ActionResult } from './action-result.ts'
 import { type LocalStore, openEntry, packOutputs, storeEntry, totalBytes, unpackOutputs } from './mesh/cache-entry.ts'
 import { type EntryChecks, type PortableEntry, type Rejection, whyRejected } from './portable-entry.ts'
-import type { PackedBlobs } from './store/blob-store.ts'
+import type { DiskBlobs } from './store/blob-store.ts'
 
 // Many results at once, as in an archive or a peer's reply. Other threads do the work on their outputs. Whatever fails
 // there is tried again on the main thread, which finds out why.
 
-export type BatchStore = LocalStore & { readonly blobs: Pick<PackedBlobs, 'readPacked' | 'writePacked'> }
+export type BatchStore = LocalStore & { readonly blobs: Pick<DiskBlobs, 'readPacked' | 'writePacked'> }
 
 /** `unwritten`: the disk is full. */
 export type StoreOutcome = 'stored' | 'unwritten' | Rejection

@@ -50,7 +50,7 @@ char **build_variables(void);
 /* Makes the frame of a hello that has only those variables. */
 bool put_brief_hello(struct bytes *frame, const struct call *call);
 
-/* What a hello says about the call's record. Spec: src/protocols/launcher-facts.ts. */
+/* What a hello says about the call's record. Spec: src/protocols/launcher-messages.ts. */
 struct named_record {
   const char *name, *failures, *set;
   uint32_t crc;

@@ -1,5 +1,12 @@
 import { bytesUpTo, countUpTo, flag, list, text } from '../base/data/shape.ts'
-import { ACTION_RESULT_MAX_BYTES, CACHE_ENTRY_MAX_BYTES, CACHE_REPLICAS } from '../base/limits/cache-limits.ts'
+import { HybridgridError } from '../base/errors.ts'
+import {
+  ACTION_RESULT_MAX_BYTES,
+  CACHE_ENTRY_MAX_BYTES,
+  CACHE_FRAME_MAX_BYTES,
+  CACHE_REPLICAS,
+} from '../base/limits/cache-limits.ts'
+import { type CodecFailure, frameCodec } from './cbor.ts'
 import { BINARY_DIGEST } from './common-fields.ts'
 import { packedMaxBytes } from './compression.ts'
 import { type Decoded, map, union } from './schema.ts'
@@ -15,7 +22,7 @@ const result = bytesUpTo(ACTION_RESULT_MAX_BYTES)
 const sentBytes = countUpTo(packedMaxBytes(CACHE_ENTRY_MAX_BYTES))
 
 /** The first frame of a request. */
-export const CACHE_REQUEST = union('ask', {
+const CACHE_REQUEST = union('ask', {
   /** `claim` tells that the client will compile the action on a miss. Other clients then wait for its result. */
   find: map({ key, claim: flag }),
   /** Offers a result. Its outputs follow only if the replica wants them. */
@@ -29,16 +36,12 @@ export type CacheRequest = Decoded<typeof CACHE_REQUEST>
 
 const NO_FIELDS = map({})
 
-const FIND_REPLIES = {
+const CACHE_REPLY = union('status', {
   /** The outputs follow. */
   hit: map({ result, sentBytes }),
   miss: map({ claimed: flag }),
   /** Another client is compiling the action. A second reply follows when it finishes. */
   running: NO_FIELDS,
-}
-
-export const CACHE_REPLY = union('status', {
-  ...FIND_REPLIES,
   /** The client sends `OUTPUTS_HEADER` and the outputs. Another reply follows. */
   wanted: NO_FIELDS,
   /** The replica has stored the result, or already had it. */
@@ -50,4 +53,23 @@ export const CACHE_REPLY = union('status', {
 export type CacheReply = Decoded<typeof CACHE_REPLY>
 
 /** Precedes the outputs of an offered result. */
-export const OUTPUTS_HEADER = map({ sentBytes })
+const OUTPUTS_HEADER = map({ sentBytes })
+
+const CODES = { tooLong: 'CACHE_FIELD_BAD', notCbor: 'CACHE_FRAME_NOT_CBOR', badField: 'CACHE_FIELD_BAD' } as const
+
+/** A malformed frame of the cache protocol. The functions below throw nothing else. */
+export class CacheCodecError extends HybridgridError<CodecFailure<typeof CODES>> {}
+
+const frames = frameCodec(CacheCodecError, CODES, CACHE_FRAME_MAX_BYTES)
+
+export const [encodeCacheRequest, decodeCacheRequest] = frames.of(CACHE_REQUEST, 'frame')
+export const [encodeCacheReply, decodeCacheReply] = frames.of(CACHE_REPLY, 'frame')
+
+export function encodeOutputsHeader(sentBytes: number): Uint8Array {
+  return frames.encode(OUTPUTS_HEADER, { sentBytes })
+}
+
+/** Decodes the number of output bytes that follow. */
+export function decodeOutputsHeader(frame: Uint8Array): number {
+  return frames.decode(OUTPUTS_HEADER, frame, 'frame').sentBytes
+}

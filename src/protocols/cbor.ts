@@ -29,20 +29,22 @@ export function frameCodec<Codes extends CodecCodes>(
       throw new CodecError({ code: codes.notCbor }, `not CBOR: ${messageOf(error)}`, { cause: error })
     }
   }
-  return {
-    /** Throws if the frame is longer than its receiver accepts. */
-    encode: <T>(schema: Pick<Schema<T>, 'write'>, message: NoInfer<T>): Uint8Array =>
-      bounded(encode(schema.write(message))),
-    decode<T>(schema: Pick<Schema<T>, 'read'>, frame: Uint8Array, name: string): T {
-      try {
-        return schema.read(parse(bounded(frame)), name)
-      } catch (error) {
-        if (!(error instanceof BadField)) throw error
-        const field = error.message
-        throw new CodecError({ code: codes.badField, field }, `missing or out of bounds: ${field}`)
-      }
-    },
+  /** Throws if the frame is longer than its receiver accepts. */
+  const encodeFrame = <T>(schema: Pick<Schema<T>, 'write'>, message: NoInfer<T>): Uint8Array =>
+    bounded(encode(schema.write(message)))
+  const decodeFrame = <T>(schema: Pick<Schema<T>, 'read'>, frame: Uint8Array, name: string): T => {
+    try {
+      return schema.read(parse(bounded(frame)), name)
+    } catch (error) {
+      if (!(error instanceof BadField)) throw error
+      const field = error.message
+      throw new CodecError({ code: codes.badField, field }, `missing or out of bounds: ${field}`)
+    }
   }
+  /** The encoder and the decoder of one kind of message. */
+  const of = <T>(schema: Schema<T>, name: string) =>
+    [(message: T) => encodeFrame(schema, message), (frame: Uint8Array) => decodeFrame(schema, frame, name)] as const
+  return { encode: encodeFrame, decode: decodeFrame, of }
 }
 
 const STRICT = { rejectDuplicateMapKeys: true, allowIndefinite: false }

@@ -1,14 +1,7 @@
 import { HybridgridError } from '../base/errors.ts'
 import { COMPILE_HEADER_MAX_BYTES } from '../base/limits/limits.ts'
 import { type CodecFailure, frameCodec } from './cbor.ts'
-import {
-  COMPILE_REPLY,
-  COMPILE_REQUEST,
-  type CompileReply,
-  type CompileRequest,
-  type ContentsHeader,
-  contentsHeader,
-} from './compile.ts'
+import { COMPILE_REPLY, COMPILE_REQUEST, type CompileRequest, type ContentsHeader, contentsHeader } from './compile.ts'
 import { checked, type Schema } from './schema.ts'
 
 const CODES = {
@@ -47,21 +40,8 @@ const CHECKED_REQUEST = checked(
   ({ calledAs, input }) => calledAs === undefined || input.kind === 'tree',
 )
 
-export function encodeCompileRequest(request: CompileRequest): Uint8Array {
-  return frames.encode(CHECKED_REQUEST, request)
-}
-
-export function decodeCompileRequest(frame: Uint8Array): CompileRequest {
-  return frames.decode(CHECKED_REQUEST, frame, 'request')
-}
-
-export function encodeCompileReply(reply: CompileReply): Uint8Array {
-  return frames.encode(COMPILE_REPLY, reply)
-}
-
-export function decodeCompileReply(frame: Uint8Array): CompileReply {
-  return frames.decode(COMPILE_REPLY, frame, 'reply')
-}
+export const [encodeCompileRequest, decodeCompileRequest] = frames.of(CHECKED_REQUEST, 'request')
+export const [encodeCompileReply, decodeCompileReply] = frames.of(COMPILE_REPLY, 'reply')
 
 export function encodeContentsHeader(header: ContentsHeader): Uint8Array {
   return frames.encode(contentsHeader(header.bytes), header)

@@ -9,17 +9,12 @@ export type CompressionFailure =
 /** Received bytes are not a zstd frame of the announced size. */
 export class CompressionError extends HybridgridError<CompressionFailure> {}
 
-/** This compresses 350-550 MB/s. Level 3 saves 5% at half the speed. */
-export const COMPRESSION_LEVEL = 1
-
 /** Compresses bytes into one zstd frame. */
 export async function compress(bytes: Uint8Array): Promise<Uint8Array> {
-  if (bytes.length <= SYNC_MAX_BYTES) {
-    return zstdCompressSync(bytes, { ...COMPRESS_OPTIONS, chunkSize: chunkSizeFor(bytes.length / 2) })
-  }
+  const options = { ...COMPRESS_OPTIONS, chunkSize: chunkSizeFor(bytes.length / 2) }
+  if (bytes.length <= SYNC_MAX_BYTES) return zstdCompressSync(bytes, options)
   // A frame that states its size is decompressed straight into its output, without a copy through zstd's window.
-  const options = { ...COMPRESS_OPTIONS, pledgedSrcSize: bytes.length, chunkSize: chunkSizeFor(bytes.length / 2) }
-  return compressInThread(bytes, options)
+  return compressInThread(bytes, { ...options, pledgedSrcSize: bytes.length })
 }
 
 /**
@@ -37,7 +32,9 @@ export async function decompress(bytes: Uint8Array, maxBytes: number): Promise<U
       throw new CompressionError({ code: 'COMPRESSION_MALFORMED' }, 'fewer bytes than announced')
     return plain
   } catch (error) {
-    throw isNodeError(error, 'ERR_BUFFER_TOO_LARGE') ? tooLarge(maxBytes, error) : malformed(error)
+    if (errnoOf(error) === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(maxBytes, error)
+    if (error instanceof CompressionError) throw error
+    throw new CompressionError({ code: 'COMPRESSION_MALFORMED' }, 'not a zstd frame', { cause: error })
   }
 }
 
@@ -57,8 +54,9 @@ const SYNC_MAX_BYTES = 64 * 1024
 /** Node's minimum is 64 bytes, but chunks smaller than this save nothing. */
 const CHUNK_MIN_BYTES = 1024
 
-const COMPRESS_OPTIONS = { params: { [constants.ZSTD_c_compressionLevel]: COMPRESSION_LEVEL } }
-const DECOMPRESS_OPTIONS = { params: { [constants.ZSTD_d_windowLogMax]: DECOMPRESSION_WINDOW_LOG_MAX } }
+/** Level 1 compresses 350-550 MB/s. Level 3 saves 5% at half the speed. */
+export const COMPRESS_OPTIONS = { params: { [constants.ZSTD_c_compressionLevel]: 1 } }
+export const DECOMPRESS_OPTIONS = { params: { [constants.ZSTD_d_windowLogMax]: DECOMPRESSION_WINDOW_LOG_MAX } }
 
 const compressInThread = promisify(zstdCompress)
 const decompressInThread = promisify(zstdDecompress)
@@ -72,20 +70,6 @@ function chunkSizeFor(expectedBytes: number): number {
 }
 
 function tooLarge(maxBytes: number, cause?: unknown): CompressionError {
-  return new CompressionError(
-    { code: 'COMPRESSION_TOO_LARGE', maxBytes },
-    `decompresses to more than ${maxBytes} bytes`,
-    {
-      cause,
-    },
-  )
-}
-
-function malformed(cause: unknown): unknown {
-  if (cause instanceof CompressionError) return cause
-  return new CompressionError({ code: 'COMPRESSION_MALFORMED' }, 'not a zstd frame', { cause })
-}
-
-function isNodeError(error: unknown, code: string): boolean {
-  return errnoOf(error) === code
+  const message = `decompresses to more than ${maxBytes} bytes`
+  return new CompressionError({ code: 'COMPRESSION_TOO_LARGE', maxBytes }, message, { cause })
 }

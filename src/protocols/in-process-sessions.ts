@@ -1,74 +1,55 @@
 import { MeshError, type MeshSession, type PeerId } from './mesh.ts'
 
-/** Both ends of an in-process session, for a node that sends requests to itself. */
-export function inProcessSessions(self: PeerId): readonly [MeshSession, MeshSession] {
-  const one = new NearSession(self)
-  const other = new NearSession(self)
-  one.other = other
-  other.other = one
-  return [one, other]
+/** One direction of a session. */
+class Channel {
+  /** Unread frames, bounded by what one request may send. */
+  readonly frames: Uint8Array[] = []
+  hasEnded = false
+  wakeUp = Promise.withResolvers<void>()
 }
 
-class NearSession implements MeshSession {
-  readonly peer: PeerId
-  other: NearSession | undefined
-  readonly #closing = new AbortController()
-  /** Unread frames, bounded by what one request may send. */
-  readonly #frames: Uint8Array[] = []
-  #ended = false
-  #wakeUp = Promise.withResolvers<void>()
+/** Both ends of an in-process session, for a node that sends requests to itself. */
+export function inProcessSessions(self: PeerId): readonly [MeshSession, MeshSession] {
+  const closing = new AbortController()
+  const closed = closing.signal
+  const end = (incoming: Channel, outgoing: Channel): MeshSession => ({
+    peer: self,
+    closed,
+    read: (maxBytes, signal) => nextFrame(incoming, maxBytes, closed, signal),
+    async write(frame, signal) {
+      signal?.throwIfAborted()
+      closed.throwIfAborted()
+      outgoing.frames.push(frame)
+      outgoing.wakeUp.resolve()
+    },
+    async close() {
+      outgoing.hasEnded = true
+      outgoing.wakeUp.resolve()
+    },
+    abort(reason) {
+      closing.abort(reason)
+      for (const { wakeUp } of [incoming, outgoing]) wakeUp.resolve()
+    },
+  })
+  const [there, back] = [new Channel(), new Channel()]
+  return [end(back, there), end(there, back)]
+}
 
-  constructor(peer: PeerId) {
-    this.peer = peer
-  }
-
-  get closed(): AbortSignal {
-    return this.#closing.signal
-  }
-
-  async read(maxBytes: number, signal?: AbortSignal): Promise<Uint8Array | undefined> {
-    const stop = () => this.#wakeUp.resolve()
-    signal?.addEventListener('abort', stop, { once: true })
-    try {
-      for (;;) {
-        signal?.throwIfAborted()
-        const frame = this.#frames.shift()
-        if (frame !== undefined && frame.length > maxBytes) {
-          throw new MeshError({ code: 'MESH_FRAME_TOO_LONG', maxBytes }, `a frame of ${frame.length} bytes`)
-        }
-        if (frame !== undefined || this.#ended) return frame
-        this.closed.throwIfAborted()
-        await this.#wakeUp.promise
-        this.#wakeUp = Promise.withResolvers()
-      }
-    } finally {
-      signal?.removeEventListener('abort', stop)
+async function nextFrame(channel: Channel, maxBytes: number, closed: AbortSignal, signal: AbortSignal | undefined) {
+  const stop = () => channel.wakeUp.resolve()
+  signal?.addEventListener('abort', stop, { once: true })
+  try {
+    for (;;) {
+      signal?.throwIfAborted()
+      const frame = channel.frames.shift()
+      if (frame !== undefined && frame.length > maxBytes)
+        throw new MeshError({ code: 'MESH_FRAME_TOO_LONG', maxBytes }, `a frame of ${frame.length} bytes`)
+      if (frame !== undefined || channel.hasEnded) return frame
+      closed.throwIfAborted()
+      await channel.wakeUp.promise
+      channel.wakeUp = Promise.withResolvers()
     }
-  }
-
-  async write(frame: Uint8Array, signal?: AbortSignal): Promise<void> {
-    signal?.throwIfAborted()
-    this.closed.throwIfAborted()
-    this.other?.receive(frame)
-  }
-
-  async close(): Promise<void> {
-    this.other?.receive(undefined)
-  }
-
-  abort(reason: Error): void {
-    for (const end of [this, this.other]) end?.end(reason)
-  }
-
-  /** Receives a frame from the other end, or undefined for the end of the stream. */
-  receive(frame: Uint8Array | undefined): void {
-    if (frame === undefined) this.#ended = true
-    else this.#frames.push(frame)
-    this.#wakeUp.resolve()
-  }
-
-  end(reason: Error): void {
-    this.#closing.abort(reason)
-    this.#wakeUp.resolve()
+  } finally {
+    signal?.removeEventListener('abort', stop)
   }
 }

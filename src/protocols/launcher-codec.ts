@@ -56,7 +56,7 @@ function messageReader<Message extends { readonly type: string }>(
     const known = byCode.get(fields.u8())
     if (known === undefined) throw malformed(`unknown ${sender} message type`)
     const message = { type: known.type, ...known.layout.read(fields) }
-    fields.end()
+    if (fields.bytesLeft > 0) throw malformed('a frame is longer than its fields')
     return fields.notUtf8 ? undefined : (message as Message)
   }
 }

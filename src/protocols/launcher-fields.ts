@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import { asBuffer } from '../base/data/bytes.ts'
 import { LauncherProtocolError } from './launcher-frames.ts'
 import type { Flat } from './schema.ts'
 
@@ -27,13 +28,13 @@ export interface Layout<T> {
 /** The type that a layout describes. */
 export type ValueOf<L> = L extends { read(fields: FieldReader): infer T } ? T : never
 
-export const U32 = single<number>((fields) => fields.u32(), u32)
-export const U64 = single<number>((fields) => fields.u64(), u64)
-export const STRING = single<string>((fields) => fields.string(), string)
-export const LIST = single<readonly string[]>((fields) => fields.list(), list)
-/** The rest of the frame. */
+export const U32 = single<number>((fields) => fields.take(4).readUInt32LE(), u32)
+export const U64 = single(readU64, u64)
+export const STRING = single(readString, string)
+export const LIST = single(readList, list)
+/** The rest of the frame, without a copy. */
 export const BYTES = single<Uint8Array>(
-  (fields) => fields.rest(),
+  (fields) => fields.take(fields.bytesLeft),
   (bytes) => bytes,
 )
 
@@ -88,12 +89,8 @@ export function flags<A extends string, B extends string = never>(
 
 /** One byte that stands for a word. */
 export function enumeration<W extends string>(codes: Readonly<Record<W, number>>): Layout<W> {
-  const meanings = new Map<number, W>()
-  for (const name in codes) meanings.set(codes[name], name)
-  return single<W>(
-    (fields) => fields.oneOf(meanings),
-    (word) => u8(codes[word]),
-  )
+  const meanings = new Map(Object.entries<number>(codes).map(([word, code]) => [code, word as W]))
+  return { read: (fields) => fields.oneOf(meanings), write: (word, parts) => void parts.push(u8(codes[word])) }
 }
 
 /** A value that lies in the frame in another form. */
@@ -114,7 +111,7 @@ export function tagged<F extends Readonly<Record<string, Layout<unknown>>>>(
   return {
     read(fields) {
       const values: Record<string, unknown> = {}
-      while (fields.hasMore) {
+      while (fields.bytesLeft > 0) {
         const { name, layout } = fields.oneOf(byCode)
         const value = layout.read(fields)
         if (value !== undefined) values[name] = value
@@ -134,7 +131,7 @@ export function tagged<F extends Readonly<Record<string, Layout<unknown>>>>(
 /** A string at the end of a frame, which may be missing. */
 export function lastString<Name extends string>(name: Name): Layout<{ readonly [K in Name]?: string }> {
   return {
-    read: (fields) => (fields.hasMore ? { [name]: fields.string() } : {}) as { [K in Name]?: string },
+    read: (fields) => (fields.bytesLeft > 0 ? { [name]: readString(fields) } : {}) as { [K in Name]?: string },
     write({ [name]: value }, parts) {
       if (value !== undefined) parts.push(string(value))
     },
@@ -149,6 +146,25 @@ function u64(value: number): Buffer {
   const bytes = Buffer.allocUnsafe(8)
   bytes.writeBigUInt64LE(BigInt(value))
   return bytes
+}
+
+function readU64(fields: FieldReader): number {
+  const value = Number(fields.take(8).readBigUInt64LE())
+  if (!Number.isSafeInteger(value)) throw malformed('a number is too large')
+  return value
+}
+
+function readString(fields: FieldReader): string {
+  const bytes = fields.take(U32.read(fields))
+  if (isUtf8(bytes)) return bytes.toString('utf8')
+  fields.notUtf8 = true
+  return ''
+}
+
+function readList(fields: FieldReader): readonly string[] {
+  const block = readString(fields)
+  if (block !== '' && !block.endsWith('\0')) throw malformed('a list does not end with a NUL')
+  return block.split('\0').slice(0, -1)
 }
 
 function string(value: string): Buffer {
@@ -178,35 +194,11 @@ export class FieldReader {
   notUtf8 = false
 
   constructor(frame: Uint8Array) {
-    this.#bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.byteLength)
+    this.#bytes = asBuffer(frame)
   }
 
   u8(): number {
-    return this.#take(1).readUInt8()
-  }
-
-  u32(): number {
-    return this.#take(4).readUInt32LE()
-  }
-
-  u64(): number {
-    const value = Number(this.#take(8).readBigUInt64LE())
-    if (!Number.isSafeInteger(value)) throw malformed('a number is too large')
-    return value
-  }
-
-  string(): string {
-    const bytes = this.#take(this.u32())
-    if (isUtf8(bytes)) return bytes.toString('utf8')
-    this.notUtf8 = true
-    return ''
-  }
-
-  list(): string[] {
-    const block = this.string()
-    if (block === '') return []
-    if (!block.endsWith('\0')) throw malformed('a list does not end with a NUL')
-    return block.slice(0, -1).split('\0')
+    return this.take(1).readUInt8()
   }
 
   /** Reads one byte and looks it up in `meanings`. */
@@ -216,24 +208,13 @@ export class FieldReader {
     return meaning
   }
 
-  /** The remaining bytes, without copying. */
-  rest(): Uint8Array {
-    return this.#take(this.#bytes.length - this.#at)
+  get bytesLeft(): number {
+    return this.#bytes.length - this.#at
   }
 
-  get hasMore(): boolean {
-    return this.#at < this.#bytes.length
-  }
-
-  end(): void {
-    if (this.hasMore) throw malformed('a frame is longer than its fields')
-  }
-
-  #take(count: number): Buffer {
-    const end = this.#at + count
-    if (end > this.#bytes.length) throw malformed('a frame ends too early')
-    const bytes = this.#bytes.subarray(this.#at, end)
-    this.#at = end
-    return bytes
+  take(count: number): Buffer {
+    if (count > this.bytesLeft) throw malformed('a frame ends too early')
+    this.#at += count
+    return this.#bytes.subarray(this.#at - count, this.#at)
   }
 }

@@ -1,14 +1,4 @@
-import {
-  added,
-  bytesUpTo,
-  count,
-  countUpTo,
-  fields,
-  list,
-  type Shape,
-  type Shaped,
-  textUpTo,
-} from '../base/data/shape.ts'
+import { added, bytesUpTo, count, countUpTo, fields, list, type Shaped, textUpTo } from '../base/data/shape.ts'
 import { isNodeId, isNodeName } from './producer.ts'
 
 /** Spec: docs/protocols/cache.md. One exchange per session. */
@@ -32,7 +22,7 @@ export const EPOCH_MAX = 2 ** 52
 /** The first 52 bits of an action key and of the valid result's fingerprint (0 if none is known), and an epoch. */
 export type KeyRule = readonly [key: number, fingerprint: number, at: number]
 
-export const isKeyRule: Shape<KeyRule> = (value): value is KeyRule =>
+export const isKeyRule = (value: unknown): value is KeyRule =>
   Array.isArray(value) && value.length === 3 && value.every(count)
 
 /** A producer whose results are not to be used. After `liftedAt`, this holds only for results from before that epoch. */
@@ -48,7 +38,7 @@ export type Accused = Shaped<typeof isAccused>
 const version = { author: isNodeId, page: count, at: countUpTo(EPOCH_MAX) }
 
 /** Names a notice by author and page. A later `at` replaces an earlier one. */
-export const isNoticeVersion = fields(version)
+const isNoticeVersion = fields(version)
 export type NoticeVersion = Shaped<typeof isNoticeVersion>
 
 /** Page 0 lists whom the author accuses, and every other page some results that it has replaced. */

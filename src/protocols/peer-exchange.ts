@@ -45,13 +45,7 @@ export function shortId(peer: PeerId): string {
   return peer.slice(-SHORT_ID_LENGTH)
 }
 
-export function encodePeersRequest(request: PeersRequest): Uint8Array {
-  return frames.encode(PEERS_REQUEST, request)
-}
-
-export function decodePeersRequest(frame: Uint8Array): PeersRequest {
-  return frames.decode(PEERS_REQUEST, frame, 'request')
-}
+export const [encodePeersRequest, decodePeersRequest] = frames.of(PEERS_REQUEST, 'request')
 
 export function encodePeersReply(peers: readonly ListedPeer[]): Uint8Array {
   return frames.encode(PEERS_REPLY, { peers })

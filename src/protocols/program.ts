@@ -57,13 +57,7 @@ export class ProgramCodecError extends HybridgridError<CodecFailure<typeof CODES
 
 const frames = frameCodec(ProgramCodecError, CODES, COMPILE_HEADER_MAX_BYTES)
 
-export function encodeProgramRequest(request: ProgramRequest): Uint8Array {
-  return frames.encode(PROGRAM_REQUEST, request)
-}
-
-export function decodeProgramRequest(frame: Uint8Array): ProgramRequest {
-  return frames.decode(PROGRAM_REQUEST, frame, 'request')
-}
+export const [encodeProgramRequest, decodeProgramRequest] = frames.of(PROGRAM_REQUEST, 'request')
 
 function totalBytes(files: readonly Decoded<typeof FILE>[]): number {
   return files.reduce((sum, { bytes }) => sum + bytes, 0)

@@ -15,16 +15,11 @@ export interface SessionPoolComponents {
  */
 export type SessionWork<T> = (session: MeshSession, identity: WeakKey) => Promise<T>
 
-interface Idle {
-  readonly protocol: string
-  readonly session: MeshSession
-}
-
 /** Reuses sessions, one request at a time, because opening one costs as much CPU as transferring 250 KB. */
 export class SessionPool {
   readonly #components: SessionPoolComponents
   /** At most SESSIONS_IDLE_MAX per connected peer. */
-  readonly #idle = new Map<PeerId, Idle[]>()
+  readonly #idle = new Map<PeerId, { readonly protocol: string; readonly session: MeshSession }[]>()
   /** Requests in flight. Callers limit their number. */
   readonly #running = new Map<Cancellation, Promise<unknown>>()
   readonly #unsubscribe: () => void
@@ -153,25 +148,21 @@ class Cancellation {
 /** Wraps a session for one request, to detect that the peer had already closed it. */
 class Attempt implements MeshSession {
   readonly session: MeshSession
+  readonly peer: PeerId
+  readonly closed: AbortSignal
   #answered = false
   #ended = false
   #aborted = false
 
   constructor(session: MeshSession) {
     this.session = session
+    this.peer = session.peer
+    this.closed = session.closed
   }
 
   /** The peer ended the session before anything was read from it. */
   get stale(): boolean {
     return this.#ended && !this.#answered
-  }
-
-  get peer(): PeerId {
-    return this.session.peer
-  }
-
-  get closed(): AbortSignal {
-    return this.session.closed
   }
 
   async read(maxBytes: number, signal?: AbortSignal): Promise<Uint8Array | undefined> {

@@ -44,7 +44,7 @@ export function decodeStatusReply(frame: Uint8Array): number {
   if (frame.length !== REPLY_HEAD_BYTES) {
     throw new StatusProtocolError({ code: 'STATUS_MALFORMED' }, `a reply that begins with ${frame.length} bytes`)
   }
-  const bytes = new DataView(frame.buffer, frame.byteOffset, frame.byteLength).getUint32(0, true)
+  const bytes = asBuffer(frame).readUInt32LE()
   if (bytes >= 1 && bytes <= STATUS_REPLY_MAX_BYTES) return bytes
   throw new StatusProtocolError({ code: 'STATUS_REPLY_LENGTH', bytes }, `a reply of ${bytes} bytes`)
 }

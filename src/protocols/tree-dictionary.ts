@@ -16,10 +16,10 @@ export class TreeDictionaryError extends HybridgridError<TreeDictionaryFailure> 
  * files, so either side ends the session if it fails during a request.
  */
 export class TreeEncoder {
-  #files = new Map<TreeFile, number>()
-  #links = new Map<string, number>()
-  #folders = new Map<string, number>()
-  #absent = new Map<string, number>()
+  readonly #files = new Map<TreeFile, number>()
+  readonly #links = new Map<string, number>()
+  readonly #folders = new Map<string, number>()
+  readonly #absent = new Map<string, number>()
   #count = 0
 
   /** Encodes `tree`, adding its new entries to the dictionary. */
@@ -46,10 +46,7 @@ export class TreeEncoder {
   }
 
   #forget(): void {
-    this.#files = new Map()
-    this.#links = new Map()
-    this.#folders = new Map()
-    this.#absent = new Map()
+    for (const numbers of [this.#files, this.#links, this.#folders, this.#absent]) numbers.clear()
     this.#count = 0
   }
 }

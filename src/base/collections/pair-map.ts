@@ -13,9 +13,8 @@ export class PairMap<A, B, V> {
 
   /** Returns `value`. */
   set(first: A, second: B, value: V): V {
-    const map = this.#maps.get(first) ?? new Map<B, V>()
+    const map = this.#maps.getOrInsertComputed(first, () => new Map())
     const before = map.size
-    if (before === 0) this.#maps.set(first, map)
     this.#size += map.set(second, value).size - before
     return value
   }

@@ -24,15 +24,11 @@ export function hashPart({ part, isFirst }: { readonly part: Uint8Array; readonl
 
 export async function hashFile(path: string): Promise<Sha256Hex> {
   const hash = createHash('sha256')
-  const file = await open(path)
-  try {
-    const chunk = Buffer.allocUnsafe(READ_BYTES) // Reused: allocating costs more than reading.
-    for (;;) {
-      const { bytesRead } = await file.read(chunk, 0, READ_BYTES)
-      if (bytesRead === 0) return hash.digest('hex') as Sha256Hex
-      hash.update(chunk.subarray(0, bytesRead))
-    }
-  } finally {
-    await file.close()
+  await using file = await open(path)
+  const chunk = Buffer.allocUnsafe(READ_BYTES) // Reused: allocating costs more than reading.
+  for (;;) {
+    const { bytesRead } = await file.read(chunk, 0, READ_BYTES)
+    if (bytesRead === 0) return hash.digest('hex') as Sha256Hex
+    hash.update(chunk.subarray(0, bytesRead))
   }
 }

@@ -1,10 +1,8 @@
 import {
   type BigIntStats,
-  closeSync,
   constants,
   fstatSync,
   lstatSync,
-  openSync,
   readdirSync,
   readlinkSync,
   readSync,
@@ -13,7 +11,7 @@ import {
 import { type Clock, systemClock } from '../clock.ts'
 import { errnoOf } from '../errors.ts'
 import { fromDrives } from '../paths/windows-path.ts'
-import { ifThere } from './if-there.ts'
+import { ifThere, withFile } from './if-there.ts'
 import { statWithExactInode } from './inodes.ts'
 import { MeasuredClocks } from './measured-clocks.ts'
 import { StatTrust } from './stat-trust.ts'
@@ -37,7 +35,7 @@ export function systemSyncFiles(
       }
     },
     lstat: (path) => ifThere(() => (platform === 'win32' ? lstatAmongDrives(path) : lstatOnPosix(path))),
-    read: readWhole,
+    read: (path, maxBytes) => ifThere(() => withFile(path, (file) => readWhole(file, maxBytes))),
     // Elsewhere, a directory's times may not even show what the running build adds to it.
     list: (folder, dev) =>
       platform === 'win32' || trust.kindOf(folder, dev) === 'unknown' ? undefined : searchableNames(folder),
@@ -119,24 +117,15 @@ export function identityOnWindows({ dev, ino }: Pick<BigIntStats, 'dev' | 'ino'>
 }
 
 /** Reads to the end of the file, so that one that grows meanwhile is not truncated. */
-function readWhole(path: string, maxBytes: number): Uint8Array | undefined {
-  let file: number | undefined
-  try {
-    file = openSync(path, 'r')
-    const { size } = fstatSync(file)
-    if (size > maxBytes) return undefined
-    let bytes = Buffer.allocUnsafe(size + 1)
-    let length = 0
-    for (;;) {
-      const count = readSync(file, bytes, length, bytes.length - length, length)
-      if (count === 0) return bytes.subarray(0, length)
-      length += count
-      if (length > maxBytes) return undefined
-      if (length === bytes.length) bytes = Buffer.concat([bytes], length * 2)
-    }
-  } catch {
-    return undefined
-  } finally {
-    if (file !== undefined) closeSync(file)
+function readWhole(file: number, maxBytes: number): Uint8Array | undefined {
+  const { size } = fstatSync(file)
+  if (size > maxBytes) return undefined
+  let bytes = Buffer.allocUnsafe(size + 1)
+  for (let length = 0; length <= maxBytes;) {
+    if (length === bytes.length) bytes = Buffer.concat([bytes], length * 2)
+    const count = readSync(file, bytes, length, bytes.length - length, length)
+    if (count === 0) return bytes.subarray(0, length)
+    length += count
   }
+  return undefined
 }

@@ -35,10 +35,5 @@ export function privateTemporaryFolder(
 
 /** Whether this user can create files in a directory. */
 export function isWritable(folder: string): boolean {
-  try {
-    accessSync(`${folder}/.`, constants.W_OK | constants.X_OK)
-    return true
-  } catch {
-    return false
-  }
+  return ifThere(() => accessSync(`${folder}/.`, constants.W_OK | constants.X_OK) === undefined) ?? false
 }

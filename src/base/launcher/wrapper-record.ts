@@ -1,5 +1,6 @@
-import { closeSync, fstatSync, lstatSync, openSync, readlinkSync, readSync } from 'node:fs'
+import { fstatSync, lstatSync, readlinkSync, readSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { ifThere, withFile } from '../files/if-there.ts'
 import { WRAPPER_RECORD_MAX_BYTES } from '../limits/limits.ts'
 import { WRAPPER_MARK } from './launcher-constants.ts'
 
@@ -43,21 +44,17 @@ export function isOurWrapper(file: string): boolean {
   return readRecord(file).length > 0
 }
 
+/** Empty if the file is missing, unreadable or shorter than a record. */
 function readRecord(file: string): readonly string[] {
-  let descriptor: number | undefined
-  try {
-    descriptor = openSync(file, 'r')
+  const read = (descriptor: number) => {
     const markAt = fstatSync(descriptor).size - MARK.length
     if (!readAt(descriptor, markAt, MARK.length).equals(MARK)) return []
     const length = readAt(descriptor, markAt - LENGTH_BYTES, LENGTH_BYTES).readUInt32LE()
     if (length > WRAPPER_RECORD_MAX_BYTES) return []
     const names = readAt(descriptor, markAt - LENGTH_BYTES - length, length).toString()
     return names.split('\0').filter((name) => name !== '')
-  } catch {
-    return [] // Missing, unreadable or shorter than a record.
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor)
   }
+  return ifThere(() => withFile(file, read)) ?? []
 }
 
 function readAt(descriptor: number, position: number, length: number): Buffer {
@@ -66,11 +63,7 @@ function readAt(descriptor: number, position: number, length: number): Buffer {
 }
 
 function targetOf(link: string): string | undefined {
-  try {
-    // An exception costs far more than this check.
-    if (!lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink()) return undefined
-    return resolve(dirname(link), readlinkSync(link))
-  } catch {
-    return undefined // It is out of reach.
-  }
+  // An exception costs far more than this check.
+  const isLink = ifThere(() => lstatSync(link, { throwIfNoEntry: false }))?.isSymbolicLink()
+  return isLink ? ifThere(() => resolve(dirname(link), readlinkSync(link))) : undefined
 }

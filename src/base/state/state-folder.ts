@@ -30,11 +30,7 @@ export function stateFolder(inputs: StateFolderInputs): string | undefined {
 }
 
 /** The user's home directory. `HOME` may be set but unusable: empty in cron jobs, or relative by mistake. */
-export function userHome({
-  platform,
-  env,
-  homeFolder,
-}: Pick<StateFolderInputs, 'platform' | 'env' | 'homeFolder'>): string | undefined {
+export function userHome({ platform, env, homeFolder }: Omit<StateFolderInputs, 'cwd'>): string | undefined {
   const path = platform === 'win32' ? win32 : posix
   const named = platform === 'win32' ? env.USERPROFILE : env.HOME
   return [named, homeFolder].find((folder) => folder !== undefined && path.isAbsolute(folder))

@@ -47,7 +47,7 @@ export function openTables(
     log.warn(`the ${kind.name} is damaged; starting with an empty one`, { file, why: messageOf(cause) })
     return open()
   }
-  return new Tables({ database: open(replace), replace })
+  return new Tables(open(replace), replace)
 }
 
 /** Returns undefined if a later version wrote the file. */
@@ -55,7 +55,7 @@ function openFile(file: string, kind: TablesKind): DatabaseSync | undefined {
   closeSync(openSync(file, 'a', 0o600)) // Command lines are private.
   const database = new DatabaseSync(file)
   try {
-    const version = formatOf(database)
+    const version = Number(database.prepare('PRAGMA user_version').get()?.['user_version'])
     if (version > kind.format) {
       database.close()
       return undefined
@@ -74,17 +74,13 @@ function openFile(file: string, kind: TablesKind): DatabaseSync | undefined {
 
 /** Tables that are lost when the node stops. */
 export function tablesInMemory(kind: TablesKind): Tables {
-  return new Tables({ database: inMemory(kind), replace: () => inMemory(kind) })
+  return new Tables(inMemory(kind), () => inMemory(kind))
 }
 
 function inMemory(kind: TablesKind): DatabaseSync {
   const database = new DatabaseSync(':memory:')
   migrate(database, kind, 0)
   return database
-}
-
-function formatOf(database: DatabaseSync): number {
-  return Number(database.prepare('PRAGMA user_version').get()?.['user_version'])
 }
 
 function migrate(database: DatabaseSync, { format, migrations }: TablesKind, from: number): void {

@@ -2,25 +2,20 @@ import type { DatabaseSync, SQLInputValue, SQLOutputValue, StatementSync } from 
 
 export type Row = Readonly<Record<string, SQLOutputValue>>
 
-export interface TablesComponents {
-  readonly database: DatabaseSync
-  /** Moves the damaged, already closed database aside and returns an empty one. Never throws. */
-  readonly replace: (cause: unknown) => DatabaseSync
-}
-
 /**
  * An SQLite database whose contents the node can do without. Damage shows only when a query reaches the page, which may be at any
  * time; the database is then replaced by an empty one. No read or write throws.
  */
 export class Tables {
-  readonly #replace: TablesComponents['replace']
+  /** Moves the damaged, already closed database aside and returns an empty one. Never throws. */
+  readonly #replace: (cause: unknown) => DatabaseSync
   readonly #prepared = new Map<string, StatementSync>()
   readonly #resetListeners: (() => void)[] = []
   #database: DatabaseSync
   /** True inside `read` or `together`, where the outermost call handles failures. */
   #guarded = false
 
-  constructor({ database, replace }: TablesComponents) {
+  constructor(database: DatabaseSync, replace: (cause: unknown) => DatabaseSync) {
     this.#database = database
     this.#replace = replace
   }
@@ -64,12 +59,11 @@ export class Tables {
         this.#guard(() => this.#transact(work))
         return true
       } catch (error) {
-        if (attempt === 1 && isDamage(error)) {
-          this.#reset(error)
-        } else {
+        if (attempt > 1 || !isDamage(error)) {
           failed(error)
           return false
         }
+        this.#reset(error)
       }
     }
   }

@@ -31,20 +31,12 @@ export function controlGroup(controller: string, read: ReadSystemFile): ControlG
 }
 
 /** Parses a line of /proc/mounts. */
-export function mountOf(line: string): {
-  readonly path: string
-  readonly type: string
-  readonly options: readonly string[]
-} {
+export function mountOf(line: string) {
   const [, path = '', type = '', options = ''] = line.split(' ')
   return { path, type, options: options.split(',') }
 }
 
-function groupOf(line: string): {
-  readonly id: string
-  readonly controllers: readonly string[]
-  readonly path: string
-} {
+function groupOf(line: string) {
   const [id = '', controllers = '', path = '/'] = line.split(/:([^:]*):(.*)/s)
   return { id, controllers: controllers.split(','), path }
 }

@@ -15,29 +15,15 @@ export interface CpuQuota {
  * (`cpu.max`, `cpu.stat`) and sched-bwc.rst (`cpu.cfs_quota_us`).
  */
 export function cpuQuota(read: ReadSystemFile = readSystemFile): CpuQuota | undefined {
-  try {
-    const quotas = groupFolders(read).flatMap((folders) => quotaOf(folders, read) ?? [])
-    return quotas.sort((a, b) => a.cores - b.cores)[0]
-  } catch {
-    return undefined // No /proc: not Linux.
-  }
+  const cpu = ifThere(() => controlGroup('cpu', read)) // Only Linux has /proc.
+  const cpuacct = cpu && ifThere(() => controlGroup('cpuacct', read))
+  // In cgroup v1, each controller has its own directories, and quota and usage may belong to different cgroups.
+  if (cpu === undefined || cpu.path !== cpuacct?.path) return undefined
+  const quotas = cpu.folders.flatMap((folder, at) => quotaOf(folder, cpuacct.folders[at] ?? folder, read) ?? [])
+  return quotas.sort((a, b) => a.cores - b.cores)[0]
 }
 
-/** The directories of a cgroup: one per controller in cgroup v1, the same for both in v2. */
-interface GroupFolders {
-  readonly cpu: string
-  readonly cpuacct: string
-}
-
-/** This process's cgroup and its ancestors; empty if quota and usage belong to different cgroups. */
-function groupFolders(read: ReadSystemFile): readonly GroupFolders[] {
-  const cpu = controlGroup('cpu', read)
-  const cpuacct = controlGroup('cpuacct', read)
-  if (cpu === undefined || cpu.path !== cpuacct?.path) return []
-  return cpu.folders.map((folder, index) => ({ cpu: folder, cpuacct: cpuacct.folders[index] ?? folder }))
-}
-
-function quotaOf({ cpu, cpuacct }: GroupFolders, read: ReadSystemFile): CpuQuota | undefined {
+function quotaOf(cpu: string, cpuacct: string, read: ReadSystemFile): CpuQuota | undefined {
   const cores = sharedCores(cpu, read)
   if (!(cores > 0) || cores === Number.POSITIVE_INFINITY) return undefined
   const first = ifThere(() => usage(cpuacct, read))

@@ -21,10 +21,7 @@ export function memoryLimits(read: ReadSystemFile = readSystemFile): readonly Me
     // cgroup v1 reports "no limit" as the largest value of its counter.
     if (bytes >= UNLIMITED_BYTES) return []
     const freeBytes = () => {
-      const used = numberOr(
-        0,
-        USED.map(text).find((field) => field !== undefined),
-      )
+      const used = numberOr(0, text('memory.current') ?? text('memory.usage_in_bytes'))
       return Math.max(0, Math.min(bytes, bytes - used + reclaimable(text('memory.stat') ?? '')))
     }
     return [{ bytes, freeBytes }]
@@ -33,16 +30,13 @@ export function memoryLimits(read: ReadSystemFile = readSystemFile): readonly Me
 
 /** The limit files of v2 and v1. Above `memory.high` the kernel throttles the cgroup. */
 const LIMITS = ['memory.max', 'memory.high', 'memory.limit_in_bytes'] as const
-const USED = ['memory.current', 'memory.usage_in_bytes'] as const
 const UNLIMITED_BYTES = 2 ** 60
 
 /** Reclaimable bytes in `memory.stat`. In v1 only the `total_` fields include descendant cgroups. */
 function reclaimable(stat: string): number {
   const field = (name: string) => new RegExp(`^${name} (\\d+)$`, 'm').exec(stat)?.[1]
-  return ['active_file', 'inactive_file', 'slab_reclaimable'].reduce(
-    (sum, name) => sum + numberOr(0, field(`total_${name}`) ?? field(name)),
-    0,
-  )
+  const kinds = ['active_file', 'inactive_file', 'slab_reclaimable']
+  return kinds.reduce((sum, name) => sum + numberOr(0, field(`total_${name}`) ?? field(name)), 0)
 }
 
 /** Parses a number; returns `otherwise` for `max` or a missing value. */

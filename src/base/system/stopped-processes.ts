@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs'
-import { ifThere } from '../files/if-there.ts'
+import { systemText } from '../files/if-there.ts'
 import { runToEnd } from './child-processes.ts'
 
 /** Those of the processes that a signal has stopped, as Ctrl-Z does. Never rejects. */
@@ -10,15 +9,14 @@ export async function stoppedProcesses(pids: readonly number[]): Promise<Readonl
 
 function isStoppedInProc(pid: number): boolean {
   // proc_pid_stat(5): the state follows the name in parentheses.
-  return ifThere(() => /\) T [^)]*$/.test(readFileSync(`/proc/${pid}/stat`, 'latin1'))) ?? false // It has exited.
+  return /\) T [^)]*$/.test(systemText(`/proc/${pid}/stat`))
 }
 
 const PS_MAX_MS = 2_000
 
 async function stoppedByPs(pids: readonly number[]): Promise<readonly number[]> {
   // ps fails if none of them exists any more.
-  const { stdout } = await runToEnd(['/bin/ps', '-o', 'pid=', '-o', 'state=', '-p', pids.join(',')], {
-    timeout: PS_MAX_MS,
-  })
+  const command = ['/bin/ps', '-o', 'pid=', '-o', 'state=', '-p', pids.join(',')]
+  const { stdout } = await runToEnd(command, { timeout: PS_MAX_MS })
   return [...stdout.toString().matchAll(/^ *(\d+) +T/gm)].map(([, pid]) => Number(pid))
 }

@@ -9,7 +9,7 @@ import {
   CACHE_WAIT_MS,
 } from '../../base/limits/cache-limits.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
-import { CacheCodecError } from '../../protocols/cache-codec.ts'
+import { CacheCodecError } from '../../protocols/cache.ts'
 import { CompressionError } from '../../protocols/compression.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { TransferError } from '../../protocols/transfer.ts'

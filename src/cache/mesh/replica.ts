@@ -9,12 +9,18 @@ import {
   CACHE_TRANSFER_MAX_MS,
   CACHE_WAIT_MS,
 } from '../../base/limits/cache-limits.ts'
-import { CACHE_PROTOCOL, type CacheReply, type CacheRequest } from '../../protocols/cache.ts'
-import { decodeCacheRequest, decodeOutputsHeader, encodeCacheReply } from '../../protocols/cache-codec.ts'
+import {
+  CACHE_PROTOCOL,
+  type CacheReply,
+  type CacheRequest,
+  decodeCacheRequest,
+  decodeOutputsHeader,
+  encodeCacheReply,
+} from '../../protocols/cache.ts'
 import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import { sendBytes } from '../../protocols/transfer.ts'
 import type { ActionResult } from '../action-result.ts'
-import { decodeActionResult, encodeActionResult } from '../action-result-codec.ts'
+import { decodeActionResult, encodeActionResult } from '../action-result.ts'
 import type { ActionKey } from '../digest.ts'
 import { supersedes } from '../entry.ts'
 import type { ResultRules } from '../result-rules.ts'

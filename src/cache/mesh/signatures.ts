@@ -1,5 +1,5 @@
 import type { ActionResult } from '../action-result.ts'
-import { encodeUnchecked } from '../action-result-codec.ts'
+import { encodeUnchecked } from '../action-result.ts'
 import type { ActionKey } from '../digest.ts'
 
 /** Signs and verifies with the keys that peer IDs are derived from. */

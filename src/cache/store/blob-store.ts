@@ -10,6 +10,7 @@ import {
   BLOBS_RECENT_MAX,
   BLOBS_RECENT_MAX_BYTES,
 } from '../../base/limits/cache-limits.ts'
+import type { ActionOutput } from '../action-result.ts'
 import { type BlobDigest, blobDigest } from '../digest.ts'
 import type * as tasks from './blob-tasks.ts'
 import { type CacheFile, pathOf } from './cache-file.ts'
@@ -60,20 +61,7 @@ export interface BlobStore {
   hold(digests: Iterable<BlobDigest>): () => void
 }
 
-/** Reads and writes the outputs of many results on other threads. */
-export interface PackedBlobs {
-  /** Stores the outputs of results, each of which come as one zstd frame. Resolves to which were intact and found room. */
-  writePacked(
-    results: readonly (readonly [outputs: readonly Output[], packed: Uint8Array])[],
-  ): Promise<readonly boolean[]>
-  /** The reverse. Undefined for a result with a blob that is missing or corrupt. */
-  readPacked(results: readonly (readonly Output[])[]): Promise<readonly (Uint8Array | undefined)[]>
-}
-
-interface Output {
-  readonly digest: BlobDigest
-  readonly bytes: number
-}
+type Output = Pick<ActionOutput, 'digest' | 'bytes'>
 
 /** A file and the expected checksum of its content. */
 export interface CheckableFile {
@@ -83,21 +71,17 @@ export interface CheckableFile {
   readonly crc32: number
 }
 
-export interface BlobStoreComponents {
-  readonly files: CacheFiles
-}
-
 /** A larger share of the cache might be evicted before its job has ended. */
 const UNHELD_SHARE_MAX = 1 / 32
 
 /** Blobs stored on disk. */
-export class DiskBlobs implements BlobStore, PackedBlobs {
+export class DiskBlobs implements BlobStore {
   readonly #files: CacheFiles
   readonly #recent = new RecentBlobs({ maxBytes: BLOBS_RECENT_MAX_BYTES, blobMaxBytes: BLOB_RECENT_MAX_BYTES })
   readonly #handedOut = new WeakSet<CacheFile>()
   readonly folder: string
 
-  constructor({ files }: BlobStoreComponents, { folder }: CacheFilesInit) {
+  constructor({ files }: { readonly files: CacheFiles }, { folder }: CacheFilesInit) {
     this.#files = files
     this.folder = `${folder}/blobs`
   }
@@ -107,9 +91,8 @@ export class DiskBlobs implements BlobStore, PackedBlobs {
   }
 
   async read(digest: BlobDigest): Promise<Uint8Array | undefined> {
-    const file = this.#files.get('blobs', digest)
+    const file = this.#files.getAndUse('blobs', digest)
     if (file === undefined) return undefined
-    this.#files.use(file)
     const recent = this.#recent.get(digest)
     if (recent !== undefined) return recent
     const isSmall = file.bytes <= BLOB_READ_NOW_MAX_BYTES
@@ -124,16 +107,14 @@ export class DiskBlobs implements BlobStore, PackedBlobs {
     return written
   }
 
-  async writePacked(results: Parameters<PackedBlobs['writePacked']>[0]): Promise<readonly boolean[]> {
-    const paths = [
-      ...(await this.#files.temporaryPaths(results.flatMap(([outputs]) => outputs.map(({ bytes }) => bytes)))),
-    ]
+  /**
+   * Has other threads store the outputs of many results, each of which come as one zstd frame. Resolves to which were intact and
+   * found room.
+   */
+  async writePacked(results: readonly (readonly [readonly Output[], Uint8Array])[]): Promise<readonly boolean[]> {
+    const paths = await this.#files.temporaryPaths(results.flatMap(([outputs]) => outputs.map(({ bytes }) => bytes)))
     if (paths.length === 0) return []
-    const withFile = ({ digest, bytes }: Output) => ({
-      digest,
-      bytes,
-      file: this.has(digest) ? undefined : paths.pop(),
-    })
+    const withFile = (output: Output) => ({ ...output, file: this.has(output.digest) ? undefined : paths.pop() })
     const batch = results.map(([outputs, packed]) => ({ packed, outputs: outputs.map(withFile) }))
     const crcs = await threads.run('unpack', batch)
     const adopting = batch.map(async ({ outputs }, at) => {
@@ -151,38 +132,37 @@ export class DiskBlobs implements BlobStore, PackedBlobs {
     return Promise.all(adopting)
   }
 
-  async readPacked(results: Parameters<PackedBlobs['readPacked']>[0]): Promise<readonly (Uint8Array | undefined)[]> {
+  /** The reverse. Undefined for a result with a blob that is missing or corrupt. */
+  async readPacked(results: readonly (readonly Output[])[]): Promise<readonly (Uint8Array | undefined)[]> {
     const withFile = ({ digest, bytes }: Output) => {
-      const known = this.#files.get('blobs', digest)
-      if (known !== undefined) this.#files.use(known)
+      const known = this.#files.getAndUse('blobs', digest)
       const isVerified = known?.bytes === bytes && this.#files.isUnchanged(known)
-      return { bytes, digest: isVerified ? undefined : digest, file: `${this.folder}/${blobPath(digest)}` }
+      return {
+        bytes,
+        digest: isVerified ? undefined : digest,
+        file: this.#files.pathOf({ area: 'blobs', name: digest }),
+      }
     }
     const release = this.hold(results.flat().map(({ digest }) => digest))
-    return threads
-      .run(
-        'pack',
-        results.map((outputs) => outputs.map(withFile)),
-      )
-      .finally(release)
+    const batch = results.map((outputs) => outputs.map(withFile))
+    return threads.run('pack', batch).finally(release)
   }
 
   file(digest: BlobDigest): string | undefined {
-    const file = this.#files.get('blobs', digest)
+    const file = this.#files.getAndUse('blobs', digest)
     if (file === undefined) return undefined
-    this.#files.use(file)
     if (!this.#files.isUnchanged(file) && this.#readNow(file) === undefined) return undefined
-    return blobPath(digest)
+    return pathOf('blobs', digest).slice('blobs/'.length)
   }
 
   checkable(digest: BlobDigest, known?: number): CheckableFile | undefined {
-    const file = this.#files.get('blobs', digest)
+    const file = this.#files.getAndUse('blobs', digest)
     if (file === undefined) return undefined
-    this.#files.use(file)
     file.crc32 ??= known
     this.#handedOut.add(file)
-    const crc = file.crc32 ?? this.#checksum(file)
-    return crc === undefined ? undefined : { path: `${this.folder}/${blobPath(digest)}`, crc32: crc }
+    const verified = file.crc32 === undefined ? (this.#recent.get(digest) ?? this.#readNow(file)) : undefined
+    file.crc32 ??= verified && crc32(verified)
+    return file.crc32 === undefined ? undefined : { path: this.#files.pathOf(file), crc32: file.crc32 }
   }
 
   content(digest: BlobDigest): StoredContent | undefined {
@@ -216,13 +196,6 @@ export class DiskBlobs implements BlobStore, PackedBlobs {
     return this.#files.hold(digests)
   }
 
-  /** Computes and caches the checksum of a blob's verified content. */
-  #checksum(file: CacheFile): number | undefined {
-    const bytes = this.#recent.get(file.name as BlobDigest) ?? this.#readNow(file)
-    file.crc32 ??= bytes && crc32(bytes)
-    return file.crc32
-  }
-
   /** Rereads a blob from disk, and drops it if it is corrupt. */
   async verify(file: CacheFile): Promise<boolean> {
     return (await this.#read(file)) !== undefined
@@ -252,21 +225,14 @@ export class DiskBlobs implements BlobStore, PackedBlobs {
   }
 }
 
-interface RecentBlobsInit {
-  /** The limit on the total size. */
-  readonly maxBytes: number
-  /** Larger blobs are not cached. */
-  readonly blobMaxBytes: number
-}
-
-/** An in-memory LRU cache of blobs, which saves disk reads. */
+/** An in-memory LRU cache of blobs, which saves disk reads. Those above `blobMaxBytes` are not cached. */
 export class RecentBlobs {
-  readonly #init: RecentBlobsInit
+  readonly #blobMaxBytes: number
   readonly #blobs: LruCache<BlobDigest, Uint8Array>
 
-  constructor(init: RecentBlobsInit) {
-    this.#init = init
-    this.#blobs = lruCache(init.maxBytes, ({ length }) => Math.max(length, init.maxBytes / BLOBS_RECENT_MAX))
+  constructor({ maxBytes, blobMaxBytes }: { readonly maxBytes: number; readonly blobMaxBytes: number }) {
+    this.#blobMaxBytes = blobMaxBytes
+    this.#blobs = lruCache(maxBytes, ({ length }) => Math.max(length, maxBytes / BLOBS_RECENT_MAX))
   }
 
   get(digest: BlobDigest): Uint8Array | undefined {
@@ -275,13 +241,9 @@ export class RecentBlobs {
 
   /** Caches bytes that have just been verified against their digest. */
   add(digest: BlobDigest, bytes: Uint8Array): void {
-    if (bytes.length > this.#init.blobMaxBytes || this.#blobs.has(digest)) return
+    if (bytes.length > this.#blobMaxBytes || this.#blobs.has(digest)) return
     // A view would keep its whole underlying buffer alive. Decompression leaves one spare byte.
     const own = bytes.length + 1 >= bytes.buffer.byteLength ? bytes : new Uint8Array(bytes)
     this.#blobs.set(digest, own)
   }
-}
-
-function blobPath(digest: BlobDigest): string {
-  return pathOf('blobs', digest).slice('blobs/'.length)
 }

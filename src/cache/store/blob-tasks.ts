@@ -1,8 +1,8 @@
-import { chmodSync, closeSync, openSync, readSync, rmSync, writeFileSync } from 'node:fs'
-import { constants, crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
+import { chmodSync, readSync, rmSync, writeFileSync } from 'node:fs'
+import { crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { sha256 } from '../../base/data/digest.ts'
-import { DECOMPRESSION_WINDOW_LOG_MAX } from '../../base/limits/limits.ts'
-import { COMPRESSION_LEVEL } from '../../protocols/compression.ts'
+import { ifThere, withFile } from '../../base/files/if-there.ts'
+import { COMPRESS_OPTIONS, DECOMPRESS_OPTIONS } from '../../protocols/compression.ts'
 
 // These functions run in a thread pool. They compress or decompress the outputs of many results, and read or write their files.
 
@@ -33,19 +33,13 @@ export function unpack(batch: readonly PackedOutputs[]): readonly (readonly numb
 
 /** One zstd frame for each result, or undefined if one of its files is missing or corrupt. */
 export function pack(batch: readonly (readonly OutputFile<string>[])[]): readonly (Uint8Array | undefined)[] {
-  return batch.map((outputs) => {
-    try {
-      return readOutputs(outputs)
-    } catch {
-      return undefined
-    }
-  })
+  return batch.map((outputs) => ifThere(() => readOutputs(outputs)))
 }
 
 function writeOutputs(packed: Uint8Array, outputs: PackedOutputs['outputs']): readonly number[] {
   const total = totalOf(outputs)
-  const params = { [constants.ZSTD_d_windowLogMax]: DECOMPRESSION_WINDOW_LOG_MAX }
-  const all = zstdDecompressSync(packed, { params, maxOutputLength: total + 1, chunkSize: Math.max(total + 1, 64) })
+  const limits = { maxOutputLength: total + 1, chunkSize: Math.max(total + 1, 64) }
+  const all = zstdDecompressSync(packed, { ...DECOMPRESS_OPTIONS, ...limits })
   if (all.length !== total) throw new Error('the size is wrong')
   const crcs = contentsIn(all, outputs).map(({ content, digest, file }) => {
     verify(content, digest)
@@ -62,16 +56,11 @@ function writeOutputs(packed: Uint8Array, outputs: PackedOutputs['outputs']): re
 function readOutputs(outputs: readonly OutputFile<string>[]): Uint8Array {
   const all = Buffer.allocUnsafeSlow(totalOf(outputs))
   for (const { content, digest, file } of contentsIn(all, outputs)) {
-    const handle = openSync(file, 'r')
-    try {
-      if (readSync(handle, content) < content.length) throw new Error('the file is too short')
-    } finally {
-      closeSync(handle)
-    }
+    if (withFile(file, (handle) => readSync(handle, content)) < content.length) throw new Error('the file is too short')
     verify(content, digest)
   }
-  const params = { [constants.ZSTD_c_compressionLevel]: COMPRESSION_LEVEL }
-  const packed = zstdCompressSync(all, { params, pledgedSrcSize: all.length, chunkSize: 1024 + (all.length >> 1) })
+  const sizes = { pledgedSrcSize: all.length, chunkSize: 1024 + (all.length >> 1) }
+  const packed = zstdCompressSync(all, { ...COMPRESS_OPTIONS, ...sizes })
   const exact = new Uint8Array(packed)
   free(all)
   free(packed)

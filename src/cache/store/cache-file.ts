@@ -1,14 +1,13 @@
 import type { Sha256Hex } from '../../base/data/digest.ts'
-import type { Inode } from '../../base/files/inodes.ts'
-import type { DiskStat } from './disk.ts'
-import type { Used } from './use-order.ts'
+import { isSha256 } from '../../base/data/digest.ts'
+import type { Disk, DiskStat } from './disk.ts'
 
 /** The kinds of files that share the cache's size limit. */
-export const STORE_AREAS = ['blobs', 'results', 'records'] as const
+const STORE_AREAS = ['blobs', 'results', 'records'] as const
 export type StoreArea = (typeof STORE_AREAS)[number]
 
 /** A file's entry in the in-memory index. Only `CacheFiles` modifies it. */
-export interface CacheFile extends Used<CacheFile> {
+export interface CacheFile {
   readonly area: StoreArea
   readonly name: Sha256Hex
   readonly bytes: number
@@ -20,13 +19,13 @@ export interface CacheFile extends Used<CacheFile> {
   checked: CheckedAs | undefined
   /** The content's CRC-32, computed lazily. */
   crc32: number | undefined
+  /** Its neighbours in the index's order of use. */
+  older: CacheFile | undefined
+  newer: CacheFile | undefined
 }
 
 /** A stamp that reveals changes to a file. It omits ctime, which changes with every new hard link. */
-export interface CheckedAs {
-  readonly ino: Inode
-  readonly mtimeMs: number
-}
+type CheckedAs = Pick<DiskStat, 'ino' | 'mtimeMs'>
 
 /** A file's path relative to the cache directory. */
 export function pathOf(area: StoreArea, name: Sha256Hex): string {
@@ -66,4 +65,23 @@ const BLOCK_BYTES = 4096
  */
 export function isChanged(stamp: CheckedAs, { ino, mtimeMs }: DiskStat): boolean {
   return stamp.ino !== ino || Math.round(stamp.mtimeMs) !== Math.round(mtimeMs)
+}
+
+/**
+ * Scans the cache directory, ignoring foreign names. Yields about a hundred files at a time so that other work can run.
+ */
+export async function* findFiles(disk: Disk, folder: string): AsyncGenerator<readonly CacheFile[]> {
+  for (const area of STORE_AREAS) {
+    for (const prefix of await disk.list(`${folder}/${area}`)) {
+      if (prefix.length !== 2) continue
+      const found: CacheFile[] = []
+      for (const rest of await disk.list(`${folder}/${area}/${prefix}`)) {
+        const name = prefix + rest
+        if (!isSha256(name)) continue
+        const stat = disk.stat(`${folder}/${pathOf(area, name)}`)
+        if (stat !== undefined) found.push(cacheFile(area, name, stat))
+      }
+      yield found
+    }
+  }
 }

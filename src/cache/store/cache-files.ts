@@ -3,10 +3,18 @@ import type { Sha256Hex } from '../../base/data/digest.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/log.ts'
 import type { Random } from '../../base/random.ts'
-import { bytesOnDisk, type CacheFile, cacheFile, folderOf, isChanged, pathOf, type StoreArea } from './cache-file.ts'
+import {
+  bytesOnDisk,
+  type CacheFile,
+  cacheFile,
+  findFiles,
+  folderOf,
+  isChanged,
+  pathOf,
+  type StoreArea,
+} from './cache-file.ts'
 import { CacheIndex } from './cache-index.ts'
 import { type Disk, DiskError } from './disk.ts'
-import { findFiles } from './find-files.ts'
 import { ImportMarks } from './import-marks.ts'
 import { SavedUses } from './saved-uses.ts'
 
@@ -39,7 +47,7 @@ export class CacheFiles {
   readonly #log: Logger
   readonly #folder: string
   readonly #maxBytes: number
-  readonly #uses: SavedUses
+  readonly uses: SavedUses
   readonly #writes = new Map<Sha256Hex, Promise<boolean>>()
   readonly #removals = new Map<Sha256Hex, Promise<void>>()
   readonly #foldersMade = new Set<string>()
@@ -63,7 +71,7 @@ export class CacheFiles {
     this.#maxBytes = maxBytes
     this.#run = random.hex(8)
     this.imports = new ImportMarks({ disk, clock }, folder)
-    this.#uses = new SavedUses({ clock, importedAt: () => this.imports.lastBegun, save: (file) => this.#saveUse(file) })
+    this.uses = new SavedUses({ clock, importedAt: () => this.imports.lastBegun, save: (file) => this.#saveUse(file) })
   }
 
   /** Whether the directory scan is complete. */
@@ -75,7 +83,7 @@ export class CacheFiles {
   async start(): Promise<void> {
     this.imports.load()
     this.#loading ??= this.#load(this.#stopping.signal)
-    this.#uses.start()
+    this.uses.start()
   }
 
   /** Resolves when the directory scan is complete. */
@@ -87,12 +95,7 @@ export class CacheFiles {
     this.#stopping.abort(new Error('the cache is stopping'))
     await Promise.all([this.#loading, ...this.#writes.values()])
     await this.whenRemoved()
-    await this.#uses.stop()
-  }
-
-  /** Saves when each file was last used, which decides what the next node evicts and exports. */
-  saveUses(): Promise<void> {
-    return this.#uses.flush()
+    await this.uses.stop()
   }
 
   /** The index entry for a name, if there is one. */
@@ -100,27 +103,38 @@ export class CacheFiles {
     const file = this.index.get(name)
     if (file !== undefined) return file.area === area ? file : undefined
     if (this.#loaded || this.#loading === undefined || this.#removals.has(name)) return undefined
-    return this.#adopt(area, name)
+    // The directory scan may not have reached it yet.
+    const stat = this.#disk.stat(this.pathOf({ area, name }))
+    const found = stat && cacheFile(area, name, stat)
+    if (found !== undefined) this.index.add(found, 'newest')
+    return found
+  }
+
+  /** Like `get`, and counts as a use. */
+  getAndUse(area: StoreArea, name: Sha256Hex): CacheFile | undefined {
+    const file = this.get(area, name)
+    if (file !== undefined) this.use(file)
+    return file
   }
 
   /** Marks a file as the most recently used. */
   use(file: CacheFile): void {
     if (!this.index.has(file)) return
-    this.index.use(file)
+    this.index.move(file, 'newest')
     file.usedAt = this.#clock.wallTime()
-    this.#uses.note(file)
+    this.uses.note(file)
   }
 
   /** Reads a small file synchronously, without verifying it. Undefined if it cannot be read. */
   readNow(file: CacheFile): Uint8Array | undefined {
-    return this.#disk.readNow(this.#pathOf(file), file.bytes)
+    return this.#disk.readNow(this.pathOf(file), file.bytes)
   }
 
   /** Reads a file without verifying it, and protects it from eviction meanwhile. Undefined if it cannot be read. */
   async read(file: CacheFile): Promise<Uint8Array | undefined> {
     const release = this.hold([file.name])
     try {
-      return await this.#disk.read(this.#pathOf(file), file.bytes)
+      return await this.#disk.read(this.pathOf(file), file.bytes)
     } finally {
       release()
     }
@@ -128,33 +142,25 @@ export class CacheFiles {
 
   /** Whether the file is unchanged since it was last verified. */
   isUnchanged(file: CacheFile): boolean {
-    const stat = this.#disk.stat(this.#pathOf(file))
+    const stat = this.#disk.stat(this.pathOf(file))
     return stat !== undefined && file.checked !== undefined && !isChanged(file.checked, stat)
   }
 
   /** Records that the file has just been verified. */
   setChecked(file: CacheFile): void {
-    file.checked = this.#disk.stat(this.#pathOf(file))
+    file.checked = this.#disk.stat(this.pathOf(file))
   }
 
   /** Stores a file unless it already exists. Resolves to whether it exists afterwards. Never rejects. */
-  write(area: StoreArea, name: Sha256Hex, bytes: Uint8Array): Promise<boolean> {
-    return this.#store(area, name, bytes)
-  }
-
-  #store(area: StoreArea, name: Sha256Hex, bytes: Uint8Array | WrittenFile): Promise<boolean> {
-    const existing = this.get(area, name)
-    if (existing !== undefined) {
-      this.use(existing)
-      return Promise.resolve(true)
-    }
+  write(area: StoreArea, name: Sha256Hex, bytes: Uint8Array | WrittenFile): Promise<boolean> {
+    if (this.getAndUse(area, name) !== undefined) return Promise.resolve(true)
     return this.#writes.getOrInsertComputed(name, () =>
       this.#write(area, name, bytes).finally(() => this.#writes.delete(name)),
     )
   }
 
   /** Paths at which another thread may write files for `adopt`. Empty if there is no room. Never rejects. */
-  async temporaryPaths(sizes: readonly number[]): Promise<readonly string[]> {
+  async temporaryPaths(sizes: readonly number[]): Promise<string[]> {
     const bytes = sizes.reduce((sum, size) => sum + bytesOnDisk(size), 0)
     if (bytes > this.limitFor(bytes)) return []
     return this.#makeFolder(TEMPORARY_FOLDER).then(
@@ -166,7 +172,7 @@ export class CacheFiles {
   /** Like `write`, for a file that is complete at a temporary path. That is gone afterwards. */
   async adopt(area: StoreArea, name: Sha256Hex, written: WrittenFile): Promise<boolean> {
     const isNeeded = this.get(area, name) === undefined && !this.#writes.has(name)
-    const isStored = await this.#store(area, name, written)
+    const isStored = await this.write(area, name, written)
     if (!isNeeded || !isStored) await this.#disk.remove(written.temporary).catch(() => undefined) // The next start removes it.
     return isStored
   }
@@ -232,7 +238,7 @@ export class CacheFiles {
     if (area === 'records' && !this.#makeRoomAmongRecords(size)) return false
     this.#makeRoom(size, maxBytes)
     const temporary = bytes instanceof Uint8Array ? this.#temporaryPath() : bytes.temporary
-    const path = `${this.#folder}/${pathOf(area, name)}`
+    const path = this.pathOf({ area, name })
     const write = async () => {
       await this.#makeFolder(TEMPORARY_FOLDER)
       await this.#makeFolder(folderOf(area, name))
@@ -259,9 +265,9 @@ export class CacheFiles {
     const known = this.index.get(name)
     if (known?.area === 'records') {
       this.index.remove(known)
-      this.#uses.forget(known)
+      this.uses.forget(known)
     }
-    if (this.index.get(name) === undefined) this.index.add({ ...cacheFile(area, name, stat), checked: stat })
+    if (this.index.get(name) === undefined) this.index.add({ ...cacheFile(area, name, stat), checked: stat }, 'newest')
     this.#makeRoom(0) // Concurrent writes may have used up the room.
     return true
   }
@@ -281,7 +287,7 @@ export class CacheFiles {
   /** Evicts until `bytes` more fit or only held files remain. */
   #makeRoom(bytes: number, maxBytes = this.#maxBytes): void {
     if (!this.#loaded) return // The LRU order is not known yet.
-    for (const file of this.index.excess(maxBytes - bytes)) {
+    for (const file of this.index.oldest(this.index.bytes + bytes - maxBytes, ({ name }) => !this.index.isHeld(name))) {
       this.counts.evicted += 1
       this.#remove(file)
     }
@@ -293,15 +299,16 @@ export class CacheFiles {
     if (maxBytes < 0) return false
     if (this.index.recordBytes <= maxBytes) return true
     // Finding the oldest ones may pass every file, so this makes room for more than one.
-    for (const file of this.index.oldestRecords(this.index.recordBytes - 0.9 * maxBytes)) this.#remove(file)
+    const excess = this.index.recordBytes - 0.9 * maxBytes
+    for (const file of this.index.oldest(excess, ({ area }) => area === 'records')) this.#remove(file)
     return true
   }
 
   #remove(file: CacheFile): void {
     this.index.remove(file)
-    this.#uses.forget(file)
+    this.uses.forget(file)
     const removal = this.#disk
-      .remove(this.#pathOf(file))
+      .remove(this.pathOf(file))
       .catch((error: unknown) => this.#log.debug('the cache could not remove a file', { why: messageOf(error) }))
       .finally(() => this.#removals.delete(file.name))
     this.#removals.set(file.name, removal)
@@ -313,7 +320,7 @@ export class CacheFiles {
       if (signal.aborted) return
       for (const file of files) {
         if (this.index.get(file.name) !== undefined || this.#removals.has(file.name)) continue
-        this.index.addOldest(file)
+        this.index.add(file, 'oldest')
         found.push(file)
       }
     }
@@ -328,20 +335,11 @@ export class CacheFiles {
     const now = this.#clock.wallTime()
     const unused = found.filter((file) => this.index.has(file) && file.usedAt === file.savedAt)
     for (const file of unused.sort((a, b) => b.usedAt - a.usedAt)) {
-      this.index.age(file)
+      this.index.move(file, 'oldest')
       if (file.savedAt <= now) continue
       file.usedAt = now // In the future: the clock was set back, or the file system uses another clock.
-      this.#uses.note(file)
+      this.uses.note(file)
     }
-  }
-
-  /** Indexes a requested file that the directory scan has not reached yet. */
-  #adopt(area: StoreArea, name: Sha256Hex): CacheFile | undefined {
-    const stat = this.#disk.stat(`${this.#folder}/${pathOf(area, name)}`)
-    if (stat === undefined) return undefined
-    const file = cacheFile(area, name, stat)
-    this.index.add(file)
-    return file
   }
 
   async #removeLeftovers(): Promise<void> {
@@ -355,7 +353,7 @@ export class CacheFiles {
     const { usedAt, checked } = file
     const isUnchanged = this.isUnchanged(file)
     try {
-      await this.#disk.setMtime(this.#pathOf(file), usedAt)
+      await this.#disk.setMtime(this.pathOf(file), usedAt)
     } catch {
       return // The file is gone or the disk is read-only. Only the eviction order after a restart suffers.
     }
@@ -363,7 +361,8 @@ export class CacheFiles {
     if (checked !== undefined && isUnchanged) file.checked = { ino: checked.ino, mtimeMs: usedAt }
   }
 
-  #pathOf({ area, name }: CacheFile): string {
+  /** A file's absolute path. */
+  pathOf({ area, name }: Pick<CacheFile, 'area' | 'name'>): string {
     return `${this.#folder}/${pathOf(area, name)}`
   }
 }

@@ -1,13 +1,14 @@
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import { bytesOnDisk, type CacheFile, type StoreArea } from './cache-file.ts'
-import { UseOrder } from './use-order.ts'
 
 /** The in-memory index of the cache's files, with their sizes, LRU order and holds. */
 export class CacheIndex {
   readonly #files = new Map<Sha256Hex, CacheFile>()
-  readonly #order = new UseOrder<CacheFile>()
   readonly #holds = new Map<Sha256Hex, number>()
-  readonly #counts: Record<StoreArea, number> = { blobs: 0, results: 0, records: 0 }
+  readonly counts: Record<StoreArea, number> = { blobs: 0, results: 0, records: 0 }
+  /** The ends of an intrusive list, in which a use costs a few nanoseconds. */
+  #oldest: CacheFile | undefined
+  #newest: CacheFile | undefined
   #bytes = 0
   #recordBytes = 0
 
@@ -20,13 +21,9 @@ export class CacheIndex {
     return this.#recordBytes
   }
 
-  get counts(): Readonly<Record<StoreArea, number>> {
-    return this.#counts
-  }
-
-  /** All files, in no particular order. */
-  all(): readonly CacheFile[] {
-    return [...this.#files.values()]
+  /** All files, or those of one area, in no particular order. */
+  all(area?: StoreArea): CacheFile[] {
+    return [...this.#files.values()].filter((file) => area === undefined || file.area === area)
   }
 
   get(name: Sha256Hex): CacheFile | undefined {
@@ -38,53 +35,31 @@ export class CacheIndex {
     return this.#files.get(file.name) === file
   }
 
-  /** Adds a file as the most recently used. */
-  add(file: CacheFile): void {
-    this.#order.addNewest(file)
-    this.#count(file)
+  /** Adds a file as the most or the least recently used. */
+  add(file: CacheFile, as: 'newest' | 'oldest'): void {
+    this.#files.set(file.name, file)
+    this.#count(file, 1)
+    this.#insert(file, as)
   }
 
-  /** Adds a file as the least recently used. */
-  addOldest(file: CacheFile): void {
-    this.#order.addOldest(file)
-    this.#count(file)
-  }
-
-  use(file: CacheFile): void {
-    this.#order.use(file)
-  }
-
-  /** Marks a file as the least recently used. */
-  age(file: CacheFile): void {
-    this.#order.remove(file)
-    this.#order.addOldest(file)
+  /** Makes a file of the index the most or the least recently used. */
+  move(file: CacheFile, to: 'newest' | 'oldest'): void {
+    this.#join(file.older, file.newer)
+    this.#insert(file, to)
   }
 
   remove(file: CacheFile): void {
     this.#files.delete(file.name)
-    this.#order.remove(file)
-    this.#bytes -= bytesOnDisk(file.bytes)
-    this.#counts[file.area] -= 1
-    if (file.area === 'records') this.#recordBytes -= bytesOnDisk(file.bytes)
+    this.#count(file, -1)
+    this.#join(file.older, file.newer)
+    file.older = file.newer = undefined
   }
 
-  /** The files to evict to get down to `maxBytes`, or as close as held files allow. */
-  excess(maxBytes: number): readonly CacheFile[] {
+  /** The least recently used of the files that `mayGo`, until they take `bytes` together. */
+  oldest(bytes: number, mayGo: (file: CacheFile) => boolean): readonly CacheFile[] {
     const files: CacheFile[] = []
-    let bytes = this.#bytes
-    for (let file = this.#order.oldest; file !== undefined && bytes > maxBytes; file = file.newer) {
-      if (this.#holds.has(file.name)) continue
-      files.push(file)
-      bytes -= bytesOnDisk(file.bytes)
-    }
-    return files
-  }
-
-  /** The least recently used records, which together take at least `bytes`. */
-  oldestRecords(bytes: number): readonly CacheFile[] {
-    const files: CacheFile[] = []
-    for (let file = this.#order.oldest, left = bytes; file !== undefined && left > 0; file = file.newer) {
-      if (file.area !== 'records') continue
+    for (let file = this.#oldest, left = bytes; file !== undefined && left > 0; file = file.newer) {
+      if (!mayGo(file)) continue
       files.push(file)
       left -= bytesOnDisk(file.bytes)
     }
@@ -106,10 +81,24 @@ export class CacheIndex {
     else this.#holds.set(name, count)
   }
 
-  #count(file: CacheFile): void {
-    this.#files.set(file.name, file)
-    this.#bytes += bytesOnDisk(file.bytes)
-    this.#counts[file.area] += 1
-    if (file.area === 'records') this.#recordBytes += bytesOnDisk(file.bytes)
+  #count({ area, bytes }: CacheFile, sign: 1 | -1): void {
+    this.#bytes += sign * bytesOnDisk(bytes)
+    this.counts[area] += sign
+    if (area === 'records') this.#recordBytes += sign * bytesOnDisk(bytes)
+  }
+
+  #insert(file: CacheFile, as: 'newest' | 'oldest'): void {
+    const older = as === 'newest' ? this.#newest : undefined
+    const newer = as === 'oldest' ? this.#oldest : undefined
+    this.#join(older, file)
+    this.#join(file, newer)
+  }
+
+  /** Makes two files neighbours. Undefined stands for an end of the list. */
+  #join(older: CacheFile | undefined, newer: CacheFile | undefined): void {
+    if (older === undefined) this.#oldest = newer
+    else older.newer = newer
+    if (newer === undefined) this.#newest = older
+    else newer.older = older
   }
 }

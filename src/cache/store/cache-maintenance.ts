@@ -22,54 +22,47 @@ export interface CacheMaintenanceComponents {
   readonly files: CacheFiles
   /** Rereads a file, and drops it if it is corrupt. */
   readonly verify: (file: CacheFile) => Promise<boolean>
-  /** Told the keys of the results that are about to be cleared, least recently used first. Never rejects. */
   readonly beforeClear?: ((keys: readonly string[]) => Promise<void>) | undefined
 }
 
 /** Runs maintenance tasks in the background, one at a time, since they take seconds or minutes. */
 export class CacheMaintenanceTasks {
   readonly #components: CacheMaintenanceComponents
-  readonly #stopping = new AbortController()
-  #progress: MaintenanceProgress | undefined
+  #isStopped = false
+  /** Of the current or most recent task. */
+  progress: MaintenanceProgress | undefined
   #running: Promise<void> | undefined
 
   constructor(components: CacheMaintenanceComponents) {
     this.#components = components
   }
 
-  /** The progress of the current or most recent task. */
-  get progress(): MaintenanceProgress | undefined {
-    return this.#progress
-  }
-
   /** Starts a task unless one is running. Returns the progress of whichever is running. */
   begin(chore: MaintenanceTask): MaintenanceProgress {
-    if (this.#progress?.running) return this.#progress
+    if (this.progress?.running) return this.progress
     const progress = { chore, running: true, done: 0, total: 0, removed: 0, removedBytes: 0 }
-    this.#progress = progress
-    this.#running = this.#run(chore, progress)
+    this.progress = progress
+    this.#running = this.#run(progress)
     return progress
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort(new Error('the cache is stopping'))
+    this.#isStopped = true
     await this.#running
   }
 
-  async #run(
-    chore: MaintenanceTask,
-    progress: { -readonly [Field in keyof MaintenanceProgress]: MaintenanceProgress[Field] },
-  ): Promise<void> {
+  async #run(progress: { -readonly [Field in keyof MaintenanceProgress]: MaintenanceProgress[Field] }): Promise<void> {
+    const { chore } = progress
     const { files, verify, beforeClear } = this.#components
     await files.whenLoaded()
     const all = files.index.all()
     progress.total = all.length
     if (chore === 'clear') {
-      const results = all.filter(({ area }) => area === 'results').sort((a, b) => a.usedAt - b.usedAt)
+      const results = files.index.all('results').sort((a, b) => a.usedAt - b.usedAt)
       await beforeClear?.(results.map(({ name }) => name))
     }
     for (const file of all) {
-      if (this.#stopping.signal.aborted) break
+      if (this.#isStopped) break
       const gone = chore === 'clear' ? files.takeOut(file) : files.index.has(file) && !(await verify(file))
       progress.done += 1
       if (!gone) continue

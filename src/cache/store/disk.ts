@@ -9,11 +9,11 @@ export interface DiskStat {
   readonly ino: Inode
 }
 
-export type DiskFailure =
-  { readonly code: 'DISK_FULL'; readonly errno: string } | { readonly code: 'DISK_FAILED'; readonly errno: string }
-
 /** Something could not be written, renamed or removed. */
-export class DiskError extends HybridgridError<DiskFailure> {}
+export class DiskError extends HybridgridError<{
+  readonly code: 'DISK_FULL' | 'DISK_FAILED'
+  readonly errno: string
+}> {}
 
 /**
  * The file operations that the cache needs, on absolute paths of regular files and directories. Reads treat an

@@ -2,11 +2,6 @@ import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/data/digest.ts'
 import type { Disk } from './disk.ts'
 
-export interface ImportMarksComponents {
-  readonly disk: Disk
-  readonly clock: Clock
-}
-
 /** No CI job runs for longer. */
 const KEPT_MS = 7 * 86_400_000
 /** The mark of the last import that failed. */
@@ -25,12 +20,14 @@ export class ImportMarks {
   lastBegun = Number.NEGATIVE_INFINITY
   /** The time of the last import by any job. */
   last = Number.NEGATIVE_INFINITY
-  readonly #components: ImportMarksComponents
+  readonly #disk: Disk
+  readonly #clock: Clock
   readonly #lastMark: string
   readonly #folder: string
 
-  constructor(components: ImportMarksComponents, cacheFolder: string) {
-    this.#components = components
+  constructor({ disk, clock }: { readonly disk: Disk; readonly clock: Clock }, cacheFolder: string) {
+    this.#disk = disk
+    this.#clock = clock
     this.#lastMark = `${cacheFolder}/imported`
     this.#folder = `${cacheFolder}/imports`
   }
@@ -42,7 +39,7 @@ export class ImportMarks {
 
   /** Records that a job's import has just ended. Never rejects. */
   async note(paths: readonly string[]): Promise<void> {
-    this.last = this.#components.clock.wallTime() + 1 // Modification times are rounded.
+    this.last = this.#clock.wallTime() + 1 // Modification times are rounded.
     this.lastBegun = this.last
     await this.#write([this.#lastMark, ...this.#marksOf(paths)], this.last)
   }
@@ -50,33 +47,31 @@ export class ImportMarks {
   /** Records the start of a job that had no archive to import, unless its paths are known. Never rejects. */
   async noteFailed(paths: readonly string[]): Promise<void> {
     const unknown = this.#marksOf(paths).filter((mark) => this.#timeOf(mark) === undefined)
-    this.lastBegun = this.#components.clock.wallTime()
+    this.lastBegun = this.#clock.wallTime()
     await this.#write([...unknown, `${this.#folder}/${FAILED}`], this.lastBegun)
   }
 
   /** Replaces the index of the imported archive. Never rejects: without it, an export only takes longer. */
   async saveIndex(bytes: Uint8Array): Promise<void> {
-    const { disk } = this.#components
     const file = `${this.#folder}/${INDEX}`
-    await disk.remove(file).catch(() => undefined)
-    if (bytes.length <= INDEX_MAX_BYTES) await disk.write(file, bytes).catch(() => undefined)
+    await this.#disk.remove(file).catch(() => undefined)
+    if (bytes.length <= INDEX_MAX_BYTES) await this.#disk.write(file, bytes).catch(() => undefined)
   }
 
   /** It may be incomplete or outdated. */
   readIndex(): Promise<Uint8Array | undefined> {
-    return this.#components.disk.read(`${this.#folder}/${INDEX}`, INDEX_MAX_BYTES)
+    return this.#disk.read(`${this.#folder}/${INDEX}`, INDEX_MAX_BYTES)
   }
 
   async #write(marks: readonly string[], now: number): Promise<void> {
-    const { disk } = this.#components
-    await disk.makeFolder(this.#folder).catch(() => undefined) // Then only the last import is known.
-    for (const name of await disk.list(this.#folder)) {
+    await this.#disk.makeFolder(this.#folder).catch(() => undefined) // Then only the last import is known.
+    for (const name of await this.#disk.list(this.#folder)) {
       const mark = `${this.#folder}/${name}`
-      if (now - (this.#timeOf(mark) ?? 0) > KEPT_MS) await disk.remove(mark).catch(() => undefined)
+      if (now - (this.#timeOf(mark) ?? 0) > KEPT_MS) await this.#disk.remove(mark).catch(() => undefined)
     }
     for (const mark of marks) {
-      await disk.write(mark, new Uint8Array()).catch(() => undefined) // It exists already.
-      await disk.setMtime(mark, now).catch(() => undefined) // A later export then includes more.
+      await this.#disk.write(mark, new Uint8Array()).catch(() => undefined) // It exists already.
+      await this.#disk.setMtime(mark, now).catch(() => undefined) // A later export then includes more.
     }
   }
 
@@ -91,7 +86,7 @@ export class ImportMarks {
   }
 
   #timeOf(mark: string): number | undefined {
-    const stat = this.#components.disk.stat(mark)
+    const stat = this.#disk.stat(mark)
     return stat && Math.round(stat.mtimeMs)
   }
 }

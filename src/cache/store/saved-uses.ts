@@ -36,6 +36,7 @@ export class SavedUses {
     await this.flush()
   }
 
+  /** Saves when each file was last used, which decides what the next node evicts and exports. */
   flush(): Promise<void> {
     return this.#saveSome(Number.POSITIVE_INFINITY)
   }
@@ -53,10 +54,7 @@ export class SavedUses {
   }
 
   async #saveSome(max: number): Promise<void> {
-    let left = max
-    for (const file of this.#unsaved) {
-      if (left === 0) return
-      left -= 1
+    for (const file of this.#unsaved.values().take(max)) {
       this.#unsaved.delete(file)
       await this.#components.save(file)
     }

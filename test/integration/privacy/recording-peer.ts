@@ -9,13 +9,13 @@ import { createLibp2pMesh } from '../../../src/node/libp2p/libp2p-mesh.ts'
 import { ACTIVITY_PROTOCOL, type ActivityRequest, encodeActivityRequest } from '../../../src/protocols/activity.ts'
 import { ANNOUNCE_PROTOCOL, type Announcement } from '../../../src/protocols/announcement.ts'
 import { decodeAnnouncement, encodeAnnouncement } from '../../../src/protocols/announcement-codec.ts'
-import { CACHE_PROTOCOL } from '../../../src/protocols/cache.ts'
 import {
+  CACHE_PROTOCOL,
   decodeCacheReply,
   decodeCacheRequest,
   encodeCacheReply,
   encodeCacheRequest,
-} from '../../../src/protocols/cache-codec.ts'
+} from '../../../src/protocols/cache.ts'
 import { decodeAs } from '../../../src/protocols/cbor.ts'
 import { COMPILE_PROTOCOL } from '../../../src/protocols/compile.ts'
 import type { MeshSession } from '../../../src/protocols/mesh.ts'

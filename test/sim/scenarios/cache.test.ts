@@ -7,8 +7,7 @@ import {
   WAIT_BUDGET_INITIAL_MS,
 } from '../../../src/base/limits/cache-limits.ts'
 import type { ActionKey } from '../../../src/cache/digest.ts'
-import { CACHE_PROTOCOL } from '../../../src/protocols/cache.ts'
-import { encodeCacheReply } from '../../../src/protocols/cache-codec.ts'
+import { CACHE_PROTOCOL, encodeCacheReply } from '../../../src/protocols/cache.ts'
 import { keyOf } from '../../unit/cache/actions.ts'
 import { type Built, CachingNode, objectOf } from '../caching-node.ts'
 import { SETTLE_MS, World } from '../world.ts'

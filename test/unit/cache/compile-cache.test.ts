@@ -9,7 +9,7 @@ import { ACTION_PRINTED_MAX_BYTES } from '../../../src/base/limits/cache-limits.
 import { LAUNCHER_COPY_MIN_BYTES } from '../../../src/base/limits/limits.ts'
 import { silentLog } from '../../../src/base/log.ts'
 import type { ActionResult } from '../../../src/cache/action-result.ts'
-import { decodeActionResult, encodeActionResult } from '../../../src/cache/action-result-codec.ts'
+import { decodeActionResult, encodeActionResult } from '../../../src/cache/action-result.ts'
 import { type CacheLookup, CompileCache } from '../../../src/cache/compile-cache.ts'
 import type { CompileResult } from '../../../src/cache/compile-result.ts'
 import { type ActionKey, type BlobDigest, blobDigest } from '../../../src/cache/digest.ts'

@@ -16,7 +16,7 @@ import {
   encodeCacheReply,
   encodeCacheRequest,
   encodeOutputsHeader,
-} from '../../../src/protocols/cache-codec.ts'
+} from '../../../src/protocols/cache.ts'
 import { seededBuffer } from '../launcher/seeded-bytes.ts'
 
 const key = sha256('an action')
