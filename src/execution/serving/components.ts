@@ -60,7 +60,7 @@ export interface ServingComponents {
   readonly dispatcher: Pick<Dispatcher, 'acquire' | 'look' | 'reserve' | 'tryAcquire'>
   readonly costs: JobCosts
   readonly memory: JobMemory
-  readonly relativeSpeeds: Pick<RelativeSpeeds, 'asLocal' | 'isStarved' | 'noteAt' | 'noteLocal'>
+  readonly relativeSpeeds: Pick<RelativeSpeeds, 'asLocal' | 'isSlowedDown' | 'noteAt' | 'noteLocal'>
   /** The fixed part of the time after which a job on a peer is overdue. */
   readonly overdueMarginMs: number
   readonly compileOn: RemoteCompile

@@ -59,8 +59,7 @@ export async function hedge(
     }
   }
 
-  const isStarved = relativeSpeeds.isStarved(first.peer)
-  const onIdlePeer = (): Runner<End> | 'local' | undefined => {
+  const onIdlePeer = (accepts = (_peer: PeerId) => true): Runner<End> | 'local' | undefined => {
     const excluded = new Set([...tried, ...running.keys(), ...failures.keys(), ...unsuitable])
     const placement = placementOf(components, job, search, tried)
     const idle = dispatcher.tryAcquire({ ...placement, kind: 'hedge', prefersLocal: false }, excluded)
@@ -68,9 +67,9 @@ export async function hedge(
     // A replica that is asked to look the result up would wait for the slow attempt.
     const { cache: _, ...command } = search.action.command
     const again = { to: search.to, action: { ...search.action, command } }
-    const isNoBetter = isStarved && relativeSpeeds.isStarved(idle.peer)
-    if (!isNoBetter && actionFor(job, again, idle.peer) !== undefined) return onPeer(again.action, idle)
-    unsuitable.add(idle.peer)
+    const isSuitable = actionFor(job, again, idle.peer) !== undefined
+    if (isSuitable && accepts(idle.peer)) return onPeer(again.action, idle)
+    if (!isSuitable) unsuitable.add(idle.peer)
     idle.release()
     return undefined
   }
@@ -78,12 +77,16 @@ export async function hedge(
   let mayRunLocally = call.options.fallback
   const begun = clock.now()
   const firstCostMs = costs.estimate(action.size)
+  // That load on a peer makes a job slow is no reason to leave it there while a faster machine is idle.
+  const isSlowedDown = relativeSpeeds.isSlowedDown(first.peer)
+  const expectedMs = isSlowedDown ? firstCostMs / relativeSpeeds.asLocal(first.peer, 1) : first.expectedMs
+  const elapsedMs = isSlowedDown && joined ? begun - joined.since : 0
   const secondAttempt = (): Runner<End> | undefined => {
     // A build's first estimates can be far too low, which the other compiles have shown by now.
     const growth = Math.max(1, costs.estimate(action.size) / Math.max(1, firstCostMs))
     const overdueTimes = (clock.now() - begun) / overdueMs(components, growth * first.expectedMs)
-    if (growth > 1 && overdueTimes < 1 && !isStarved) return undefined
-    const idle = onIdlePeer()
+    if (growth > 1 && elapsedMs + clock.now() - begun < overdueMs(components, growth * expectedMs)) return undefined
+    const idle = onIdlePeer((peer) => !isSlowedDown || overdueTimes >= 1 || !relativeSpeeds.isSlowedDown(peer))
     if (typeof idle === 'function') return idle
     if (!mayRunLocally || (idle === undefined && overdueTimes < OVERDUE_LOCAL_TIMES)) return undefined
     mayRunLocally = false // One local attempt is enough.
@@ -102,24 +105,17 @@ export async function hedge(
   }
 
   const attempt = onPeer(search.action, first, joined)
-  // That a starved peer is expected to take long is no reason to leave the job there while another machine is idle.
-  const race = {
-    patienceMs: overdueMs(
-      components,
-      isStarved ? firstCostMs / relativeSpeeds.asLocal(first.peer, 1) : first.expectedMs,
-    ),
-    elapsedMs: isStarved && joined ? begun - joined.since : 0,
-    waits: first.waits,
-    substitute,
-    hedge: secondAttempt,
-  }
+  const patienceMs = overdueMs(components, expectedMs)
+  const race = { patienceMs, elapsedMs, waits: first.waits, substitute, hedge: secondAttempt }
   const outcome = await (policy.hedges
     ? raceOverdue(components, attempt, race, signal)
     : attempt(signal, () => undefined))
-  // Attempts that lost took at least this long.
+  // Attempts that lost took at least this long. One that was overdue would probably have taken as long again.
   const costMs = costs.estimate(action.size)
-  for (const [slow, since] of running)
-    relativeSpeeds.noteAt(slow, costMs / relativeSpeeds.asLocal(slow, 1), clock.now() - since)
+  for (const [slow, since] of running) {
+    const [cpuMs, tookMs] = [costMs / relativeSpeeds.asLocal(slow, 1), clock.now() - since]
+    relativeSpeeds.noteAt(slow, cpuMs, tookMs > overdueMs(components, cpuMs) ? 2 * tookMs : tookMs)
+  }
   return outcome ?? { kind: 'declined', reason: 'peers-lost', next: 'peer', failures }
 }
 

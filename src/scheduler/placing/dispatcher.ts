@@ -10,7 +10,6 @@ import {
   allowedPeers,
   canRun,
   expectedMs,
-  FAR_SLOWER,
   freeSlots,
   isPreemptible,
   JOB_KINDS,
@@ -19,7 +18,7 @@ import {
   type PlacementJob,
   place,
 } from './placement.ts'
-import type { RelativeSpeeds } from './relative-speeds.ts'
+import { FAR_SLOWER, type RelativeSpeeds } from './relative-speeds.ts'
 
 /** A slot on a peer that is reserved for a job. */
 export interface Lease {

@@ -5,7 +5,7 @@ import type { PeerId } from '../../protocols/mesh.ts'
 import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { type CompatibleTerms, hasCompatible, paysOff } from './compatible-terms.ts'
 import { capacity, type PlacementPeer } from './peer-loads.ts'
-import { STARVED } from './relative-speeds.ts'
+import { FAR_SLOWER } from './relative-speeds.ts'
 
 /** In the order of their priority: a build's call, a guess, a second attempt, and work for idle slots such as a compile on save. */
 export const JOB_KINDS = ['call', 'guess', 'hedge', 'idle'] as const
@@ -75,8 +75,8 @@ export interface LocalPlacement {
 const FAILURES_AVOIDED = 0.5
 /** Times and speeds are estimates, so those within this factor count as equal. */
 const TOLERANCE = 1.25
-/** A machine that takes this many times longer loses a job that would otherwise prefer it. */
-export const FAR_SLOWER = 2
+/** Measured times are noisy, but not by this factor: such a peer is starved of CPU time. */
+const STARVED = 4
 /** A job may be sent to a full peer that will have room this soon, so that it starts while the last result is on its way. */
 const SOON_MS = 700
 

@@ -15,8 +15,8 @@ const RELATIVE_SPEED_MIN = 0.01
 const HALF_LIFE = { minMs: 2_000, times: 8, maxMs: 300_000 }
 /** A compile below this relative speed has had less than a whole core. */
 const SLOW = 0.75
-/** Measured times are noisy, but not by this factor. A peer that loses the race for an overdue compile is beyond it. */
-export const STARVED = 3
+/** A machine that takes this many times longer loses a job that would otherwise prefer it. */
+export const FAR_SLOWER = 2
 
 /**
  * Caps the weight of one compile. Long ones count more, because a CPU quota does not slow short ones, but a single
@@ -73,8 +73,8 @@ export class RelativeSpeeds {
   }
 
   /** Whether load or a quota makes a peer far slower than it announces, and than this machine. */
-  isStarved(peer: PeerId): boolean {
-    return STARVED * this.of(peer) < Math.min(1, this.#speedOf(peer)) * this.local
+  isSlowedDown(peer: PeerId): boolean {
+    return FAR_SLOWER * this.of(peer) < Math.min(1, this.#speedOf(peer)) * this.local
   }
 
   noteAt(peer: PeerId, cpuMs: number, wallMs: number): void {

@@ -31,6 +31,6 @@ for (const { compileMs, slowdown, jobs } of CASES)
           attempts.some((other) => other.source === source && other.machine !== 'starved')
         assert.ok(sent.some(isTakenBack), 'the client takes compiles back')
         const plainMs = await replayPlain(build, { jobs })
-        assert.ok(ms < 3.3 * plainMs, `${ms} simulated ms, and ${plainMs} without the mesh`)
+        assert.ok(ms < 2.5 * plainMs, `${ms} simulated ms, and ${plainMs} without the mesh`)
       })
     }

@@ -244,6 +244,7 @@ const STORIES: readonly Story[] = [
     to('b'),
   ],
   ['and before a free core here', JOB, [peer('a', { relativeSpeed: 0.3 })], FREE_HERE, to('a')],
+  ['but not one that is starved', JOB, [peer('a', { relativeSpeed: 0.2 })], FREE_HERE, stays('slower')],
   [
     'but not a machine with slower cores',
     JOB,
