@@ -28,15 +28,9 @@ export interface AgentServerComponents {
   readonly answer: (name: string, args: unknown) => Promise<unknown>
 }
 
-export interface AgentServerInit {
-  /** The directory that holds the socket. */
-  readonly stateDirectory: string
-}
-
 /** Accepts launchers and `hg` commands on the node's local socket. */
 export class AgentServer {
   readonly #components: AgentServerComponents
-  readonly #init: AgentServerInit
   readonly #connections = new Map<Socket, SocketLauncher | undefined>()
   /** The IDs of the builds that `hgbuild` runs in Node.js, by its connection. */
   readonly #builds = new Map<Socket, unknown>()
@@ -48,9 +42,8 @@ export class AgentServer {
   /** The directory of the socket, once it listens. */
   folder: string
 
-  constructor(components: AgentServerComponents, init: AgentServerInit) {
+  constructor(components: AgentServerComponents, init: { readonly stateDirectory: string }) {
     this.#components = components
-    this.#init = init
     this.folder = init.stateDirectory
     this.#arrivals = new Arrivals(components)
   }
@@ -64,11 +57,8 @@ export class AgentServer {
     if (this.#server !== undefined) return
     this.#server = this.#listen()
     await this.#server
-    this.#keepAlive = repeat(
-      this.#components.clock,
-      { everyMs: LAUNCHER_KEEPALIVE_MS, stopping: this.#stopping.signal },
-      () => this.#tendLaunchers(),
-    )
+    const beat = { everyMs: LAUNCHER_KEEPALIVE_MS, stopping: this.#stopping.signal }
+    this.#keepAlive = repeat(this.#components.clock, beat, () => this.#tendLaunchers())
   }
 
   async stop(): Promise<void> {
@@ -83,7 +73,7 @@ export class AgentServer {
 
   /** Listens in the state directory, or in a private temporary directory if that file system has no sockets. */
   #listen(): Promise<Server> {
-    const { stateDirectory } = this.#init
+    const stateDirectory = this.folder
     const accept = (socket: Socket) => this.#accept(socket)
     return listenIn(stateDirectory, accept).catch((error: unknown) => {
       this.folder = privateFolder(stateDirectory)
@@ -122,10 +112,8 @@ export class AgentServer {
       const { clock, serveBuild } = this.#components
       const isBuild = message.type === 'build'
       const timeSlice = () => this.#arrivals.timeSlice(rank)
-      const fresh = new SocketLauncher(
-        { clock, socket, timeSlice, arrivals: this.#arrivals },
-        isBuild ? message : { hello: message, hasScreen: false },
-      )
+      const first = isBuild ? message : { hello: message, hasScreen: false }
+      const fresh = new SocketLauncher({ clock, socket, timeSlice, arrivals: this.#arrivals }, first)
       this.#connections.set(socket, fresh)
       const served = isBuild
         ? serveBuild(fresh)

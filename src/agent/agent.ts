@@ -1,5 +1,6 @@
 import assert from 'node:assert'
 import type { TreeFile } from '../action/input-tree.ts'
+import type { LocalReason } from '../action/local-reason.ts'
 import { untilAborted } from '../base/async/until-aborted.ts'
 import type { StatTrust } from '../base/files/stat-trust.ts'
 import { momentOf } from '../cache/cacheable.ts'
@@ -60,26 +61,21 @@ export async function serveLauncher(
   // A followed wrapper is recorded only after its launcher has exited, when the build may ask for its summary.
   const counted = jobs.expect(call.options.build, launcher.closed)
   try {
-    if (!call.options.remote)
-      components.buildObserver.keptLocal(
-        foldersIn(call.hello.cwd, components.namedPaths(call.hello.compiler, call.hello.args)),
-      )
+    const { cwd, compiler, args } = call.hello
+    if (!call.options.remote) components.buildObserver.keptLocal(foldersIn(cwd, components.namedPaths(compiler, args)))
     launcher.closed.throwIfAborted()
     await launcher.timeSlice?.()
     const opening = launcher.sendBack && components.recorder?.openSet(call)
     if (opening && (await untilAbandoned(call, opening))) return void launcher.sendBack?.()
     const plan = () => dependencies.during(() => tool.plan(call))
     const planned = call.hello.isTraced ? tracedCall(components, call) : await untilAbandoned(call, plan())
-    const end = await serveCall(
-      components,
-      { ...call, timeSlice: undefined },
-      components.revise?.(call, planned) ?? planned,
-    )
+    const revised = components.revise?.(call, planned) ?? planned
+    const end = await serveCall(components, { ...call, timeSlice: undefined }, revised)
     const served = end && { call, planned, dependencies, ...end }
     if (served !== undefined) components.recorder?.served(served)
     return served
   } catch (error) {
-    if (launcher.abandoned?.reason === GAVE_UP) recordGivenUp(components, call)
+    if (launcher.abandoned?.reason === GAVE_UP) recordUnplanned(components, call, 'node-silent')
     else if (!launcher.closed.aborted) await tool.giveUp(launcher, error) // Otherwise its user has interrupted it.
     return undefined
   } finally {
@@ -102,16 +98,13 @@ function untilAbandoned<T>({ launcher: { abandoned } }: LauncherCall, work: Prom
   return abandoned === undefined ? work : untilAborted(work, abandoned)
 }
 
-/** Its inputs may not have been looked at, so it has to count as private. */
-function recordGivenUp(components: AgentComponents, call: LauncherCall): void {
-  const reason = 'node-silent'
-  const planned = { ...components.describe(call), kind: 'untouched', reason, light: false, isPrivate: true } as const
-  record(components, call, planned, { kind: 'finished', place: { at: 'local', reason } })
-}
-
 /** Records a call that has run while the node was starting. */
 export function recordEarlyCall(components: AgentComponents, call: LauncherCall, exitCode: number): void {
-  const reason = 'node-starting'
+  recordUnplanned(components, call, 'node-starting', exitCode)
+}
+
+/** Its inputs may not have been looked at, so it has to count as private. */
+function recordUnplanned(components: AgentComponents, call: LauncherCall, reason: LocalReason, exitCode?: number) {
   const planned = { ...components.describe(call), kind: 'untouched', reason, light: false, isPrivate: true } as const
   record(components, call, planned, { kind: 'finished', place: { at: 'local', reason }, exitCode })
 }
@@ -235,29 +228,25 @@ function record(
   const startedAt = began.wallTime
   const costMs = place.at === 'local' ? (phases.localMs ?? 0) : sparedMs(costs, call, planned, place.at)
 
-  let ahead = false
+  const action = planned.kind === 'action' ? planned.action : undefined
+  const invocation = planned.kind === 'action' ? planned.invocation : undefined
   const variables = isPrivate ? undefined : components.privacy.destinationVariables(call)
-  if (planned.kind === 'action' && lookup !== undefined && variables !== undefined) {
-    const { invocation, action } = planned
-    const files = action.identity?.description.tree.files ?? []
-    const { toolchain } = action.command
-    const compatible = planned.ahead?.allowsAlternatives === true
-    ahead =
-      invocation !== undefined &&
-      buildObserver.ended({
-        key: lookup.key,
-        toolchain,
-        invocation,
-        env: planned.rememberedEnv?.(),
-        files,
-        hello,
-        compatible,
-        variables,
-        place,
-        startedAt,
-        costMs,
-      })
-  }
+  const isObserved = planned.kind === 'action' && invocation && lookup && variables
+  const ahead =
+    isObserved &&
+    buildObserver.ended({
+      key: lookup.key,
+      toolchain: planned.action.command.toolchain,
+      invocation,
+      env: planned.rememberedEnv?.(),
+      files: planned.action.identity?.description.tree.files ?? [],
+      hello,
+      compatible: planned.ahead?.allowsAlternatives === true,
+      variables,
+      place,
+      startedAt,
+      costMs,
+    })
   const probe = planned.isProbe ?? (planned.kind === 'untouched' && planned.reason === 'configure-test')
   const reason = place.at === 'local' ? place.reason : undefined
   const isUntouched = planned.kind === 'untouched' && isCompile
@@ -280,16 +269,14 @@ function record(
     ...(planned.hasSerialLto && { serialLto: true }),
     ...(reason && planned.kind === 'action' && planned.hintFor?.(reason) !== undefined && { needsOptIn: true }),
   }
-  const output = planned.kind === 'action' ? planned.invocation?.output : undefined
   const command = [hello.compiler, ...hello.args]
   // A compatible compiler's result has another key, and so has tomorrow's compile of a source that uses the date.
-  const isDated = planned.kind === 'action' && planned.action.identity?.description.date !== undefined
+  const isDated = action?.identity?.description.date !== undefined
   const result = lookup && !isDated && !('compatible' in place) ? { key: lookup.key, stored } : undefined
-  const action = planned.kind === 'action' ? planned.action : undefined
   jobs.add(job, {
     cwd: hello.cwd,
     command,
-    output,
+    output: invocation?.output,
     result,
     unstored: isCompile ? stored : undefined,
     costMs,

@@ -2,11 +2,11 @@ import type { ChildRequest, ChildResult } from '../execution/calls/launcher-conn
 import type { ReceivedFromLauncher } from '../protocols/launcher-codec.ts'
 import type { FromLauncher, ToLauncher } from '../protocols/launcher-messages.ts'
 
-interface RunningChild {
-  readonly maxBytes: number
+type OutputTerms = Pick<ChildRequest, 'maxBytes' | 'onOutput'>
+
+interface RunningChild extends OutputTerms {
   readonly stdout: Uint8Array[]
   readonly stderr: Uint8Array[]
-  readonly onOutput: ChildRequest['onOutput']
   bytes: number
   overflowed: boolean
   readonly reject: (reason: unknown) => void
@@ -28,50 +28,24 @@ export class LauncherChildren {
     })
   }
 
-  run({
-    argv,
-    executable,
-    env = [],
-    stdout,
-    stderr,
-    maxBytes,
-    signal,
-    onOutput,
-  }: ChildRequest): Promise<ChildResult | undefined> {
+  run(request: ChildRequest): Promise<ChildResult | undefined> {
+    const { argv, executable, env = [], stdout, stderr, maxBytes, signal, onOutput } = request
     signal?.throwIfAborted()
-    let kill = () => {}
-    const ended = this.answered(
-      maxBytes,
-      (run) => {
-        kill = () => this.#send({ type: 'kill', run })
-        return { type: 'run', run, stdout, stderr, argv, env, ...(executable && { executable }) }
-      },
-      onOutput,
-    )
+    const command = { type: 'run', stdout, stderr, argv, env, ...(executable && { executable }) } as const
+    const ended = this.answered({ maxBytes, ...(onOutput && { onOutput }) }, (run) => ({ ...command, run }))
+    const run = this.#runs
+    const kill = () => this.#send({ type: 'kill', run })
     signal?.addEventListener('abort', kill, { once: true })
     return ended.finally(() => signal?.removeEventListener('abort', kill))
   }
 
   /** Sends a command that the launcher answers with an `exited` message of the same number. */
-  answered(
-    maxBytes: number,
-    ask: (run: number) => ToLauncher,
-    onOutput?: ChildRequest['onOutput'],
-  ): Promise<ChildResult | undefined> {
+  answered(terms: OutputTerms, ask: (run: number) => ToLauncher): Promise<ChildResult | undefined> {
     this.#closed.throwIfAborted()
     this.#runs += 1
     const run = this.#runs
     return new Promise((settle, reject) => {
-      this.#children.set(run, {
-        maxBytes,
-        onOutput,
-        stdout: [],
-        stderr: [],
-        bytes: 0,
-        overflowed: false,
-        settle,
-        reject,
-      })
+      this.#children.set(run, { ...terms, stdout: [], stderr: [], bytes: 0, overflowed: false, settle, reject })
       this.#send(ask(run))
     })
   }
@@ -99,14 +73,8 @@ export class LauncherChildren {
     }
   }
 
-  #exited({
-    run,
-    exitCode,
-    signal,
-    userMicros,
-    systemMicros,
-    maxRssKib,
-  }: Extract<FromLauncher, { type: 'exited' }>): void {
+  #exited(message: Extract<FromLauncher, { type: 'exited' }>): void {
+    const { run, exitCode, signal, userMicros, systemMicros, maxRssKib } = message
     const child = this.#children.get(run)
     this.#children.delete(run)
     child?.settle({

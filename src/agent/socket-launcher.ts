@@ -39,8 +39,10 @@ export interface SocketLauncherComponents extends Pick<LauncherConnection, 'time
 export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly hello: LauncherHello
   readonly hasScreen: boolean
-  readonly closed: AbortSignal
-  readonly abandoned: AbortSignal
+  readonly #closing = new AbortController()
+  readonly #abandoning = new AbortController()
+  readonly closed = this.#closing.signal
+  readonly abandoned = this.#abandoning.signal
   readonly suspension = new Suspension()
   readonly pid: number | undefined
   readonly constraints: LauncherConnection['constraints']
@@ -50,8 +52,6 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   readonly #clock: Pick<Clock, 'now'>
   readonly #socket: Socket
   readonly #coalesce: () => void
-  readonly #closing = new AbortController()
-  readonly #abandoning = new AbortController()
   readonly #children = new LauncherChildren((message) => this.#send(message), this.#closing.signal)
   /** Resolves a pending `exit` or `become`, with false if the launcher could not write a file. */
   #finished: ((written: boolean) => void) | undefined
@@ -79,8 +79,6 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     // Only a launcher that names a record has the command.
     this.statBatch = this.hello.record && ((paths) => this.#stat(paths))
     this.hasScreen = hasScreen
-    this.closed = this.#closing.signal
-    this.abandoned = this.#abandoning.signal
     setMaxListeners(0, this.abandoned) // Each part of a split call listens.
   }
 
@@ -97,7 +95,7 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
   async sees(pathStates: readonly PathState[]): Promise<boolean> {
     const bytes = pathStates.reduce((sum, state) => sum + Buffer.byteLength(state) + 1, 0)
     if (bytes > PLACES_COMPARED_MAX_BYTES) return false
-    const compared = await this.#children.answered(0, (run) => ({ type: 'compare', run, pathStates }))
+    const compared = await this.#children.answered({ maxBytes: 0 }, (run) => ({ type: 'compare', run, pathStates }))
     return compared?.exitCode === 0
   }
 
@@ -124,9 +122,12 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     const bytes = from === undefined ? bytesOf(content) : new Uint8Array()
     this.#send({ type: 'write', path, mode, size: content.length })
     if (from !== undefined) this.#send({ type: 'copy', ...from })
-    for (let at = 0; at < bytes.length; at += LAUNCHER_DATA_CHUNK_BYTES) {
+    for (let at = 0; at < bytes.length && !this.closed.aborted; at += LAUNCHER_DATA_CHUNK_BYTES) {
       const chunk = bytes.subarray(at, at + LAUNCHER_DATA_CHUNK_BYTES)
-      if (!this.#sendData(chunk)) await this.#drained()
+      this.#coalesce()
+      this.#socket.write(encodeDataHead(chunk.length))
+      if (this.#socket.write(chunk)) continue
+      await untilAborted(new Promise((resolve) => this.#socket.once('drain', resolve)), this.closed)
     }
   }
 
@@ -196,21 +197,10 @@ export class SocketLauncher implements LauncherConnection, BuildLauncher {
     return untilAborted(promise, this.abandoned)
   }
 
-  #sendData(bytes: Uint8Array): boolean {
-    if (this.closed.aborted) return true
+  #send(message: ToLauncher): void {
+    if (this.closed.aborted) return
     this.#coalesce()
-    this.#socket.write(encodeDataHead(bytes.length))
-    return this.#socket.write(bytes)
-  }
-
-  #send(message: ToLauncher): boolean {
-    if (this.closed.aborted) return true
-    this.#coalesce()
-    return this.#socket.write(encodeToLauncher(message))
-  }
-
-  #drained(): Promise<void> {
-    return untilAborted(new Promise((resolve) => this.#socket.once('drain', resolve)), this.closed)
+    this.#socket.write(encodeToLauncher(message))
   }
 }
 

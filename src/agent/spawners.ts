@@ -61,15 +61,11 @@ export class Spawners {
     child.on('error', () => socket?.destroy())
     if (socket === undefined) return undefined
     const exit = new Promise((resolve) => child.once('exit', resolve).once('error', resolve))
-    this.#exits.set(
-      socket,
-      exit.then(() => this.#exits.delete(socket)),
-    )
+    this.#exits.set(socket, exit)
+    void exit.then(() => this.#exits.delete(socket))
     const closing = new AbortController()
-    const spawner = {
-      socket,
-      children: new LauncherChildren((message) => socket.write(encodeToLauncher(message)), closing.signal),
-    }
+    const children = new LauncherChildren((message) => socket.write(encodeToLauncher(message)), closing.signal)
+    const spawner = { socket, children }
     const frames = new LauncherFrames()
     socket.on('data', (chunk: Buffer) => {
       try {
