@@ -1,7 +1,7 @@
 import { stateFile } from '../base/state/state-files.ts'
 import { systemMarkerFiles } from '../execution/privacy/marker.ts'
 import { listedMarkerFiles } from '../execution/privacy/marker-search.ts'
-import { NamedMarkers } from '../execution/privacy/named-markers.ts'
+import { namedMarkers } from '../execution/privacy/named-markers.ts'
 import { OutputRecords } from '../execution/privacy/output-records.ts'
 import { Privacy } from '../execution/privacy/privacy.ts'
 import { recordsIn } from '../execution/privacy/record-file.ts'
@@ -36,7 +36,7 @@ export function makePrivacy(
       outputs,
       unobserved,
       readsSecret: (call, inputs) => readsSecret(table, call, inputs),
-      namedMarkers: new NamedMarkers({ clock, log }),
+      namedMarkers: namedMarkers({ clock, log }),
       commandOfBuild(id) {
         const build = history.build(id)
         return build && { cwd: build.cwd, words: [build.command] }

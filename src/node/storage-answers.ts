@@ -83,7 +83,7 @@ export function storageAnswers({ clock, settings, stops }: NodeBasics, parts: No
   async function saveResults(args: unknown): Promise<null> {
     if (isStorageQuery(args) && args.build !== undefined) await jobs.over(args.build)
     await compiles.flush()
-    resultFolders.flush()
+    resultFolders.write()
     await Promise.all([recentManifests.flush(), cache.saveUses()])
     return null
   }

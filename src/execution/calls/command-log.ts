@@ -75,7 +75,7 @@ export class CommandLog {
 
   /** Notes that a build has the option, even if none of its commands is ever counted. */
   begin(build: string): void {
-    this.#update(build, () => undefined)
+    this.#update(build)
   }
 
   /** Undefined if the build did not have the option. */
@@ -84,12 +84,12 @@ export class CommandLog {
   }
 
   add(record: CommandRecord): void {
-    if (record.build !== undefined) this.#update(record.build, (totals) => count(totals, record))
+    if (record.build !== undefined) this.#update(record.build, record)
   }
 
-  #update(build: string, change: (totals: CommandTotals) => void): void {
+  #update(build: string, record?: CommandRecord): void {
     const totals = getOrInsert(this.#builds, build, newTotals)
-    change(totals)
+    if (record !== undefined) count(totals, record)
     for (const listener of this.#listeners) listener(build, totals)
   }
 }

@@ -10,7 +10,6 @@ import type { ReasonWithCause, Uncached } from '../../cache/uncached.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Producer } from '../../protocols/producer.ts'
 import { CommandLog } from './command-log.ts'
-import type { FilesRead } from './files-read.ts'
 
 /** Where a call's result came from. */
 export type JobPlace =
@@ -42,10 +41,8 @@ export function announcedPlace(place: Exclude<JobPlace, { at: 'local' }>): strin
   const where = at === 'cache' && place.producer ? ` on ${printable(place.producer.name)}` : ''
   const early = at === 'cache' && place.onSave ? ` compiled${where} when you saved${compatible ? ',' : ''}` : ''
   const maker = compatible === undefined ? '' : ` by a compatible ${printable(compatible)}, not byte-equal`
-  return `[${NOTES[at]} ${name}]${early}${maker}\n`
+  return `[${at === 'peer' ? 'remote' : at} ${name}]${early}${maker}\n`
 }
-
-const NOTES = { peer: 'remote', cache: 'cache' } as const
 
 /** Milliseconds of each phase; absent where the job did not pass through it. */
 export interface JobPhases {
@@ -120,6 +117,14 @@ export interface CalledWith {
   readonly filesRead?: () => FilesRead
 }
 
+/** What a call has read, by real paths. */
+export interface FilesRead {
+  /** The digest of each file, or `''` if that is not known. */
+  readonly digests: ReadonlyMap<string, string>
+  /** The directories below which a private call may have read further files. */
+  readonly directories: readonly string[]
+}
+
 /** The record of one compiler call. */
 export interface JobRecord {
   /** Which `hgbuild` it belongs to; undefined for single compiles. */
@@ -157,21 +162,7 @@ export interface JobRecord {
 }
 
 /** Counts of calls by their outcome. */
-export interface JobTotals {
-  /** All compiler calls. */
-  calls: number
-  /** Calls that compile one translation unit. */
-  compiles: number
-  remote: number
-  cached: number
-  /** The part of `cached` that are compiles. */
-  compilesCached: number
-  /** Calls that only link, and those of them that are among `cached`. */
-  links: number
-  linksCached: number
-  /** Configure tests, and those of them that are among `cached`. */
-  probes: number
-  probesCached: number
+export interface JobTotals extends ReturnType<typeof newTotals> {
   /** The compiles that began before their build asked for them. */
   startedEarly?: number
   /** The duration of the longest link with `serialLto`. */
@@ -186,30 +177,6 @@ export interface JobTotals {
   repeated?: number
   /** The hits that went through the node, by their reason. */
   notRepeated?: Map<string, number>
-  /** The part of `cached` that was made ahead. */
-  ahead: number
-  /** The part of `remote` and `cached` that compatible compilers made. */
-  compatible: number
-  /** Cache misses by their reason. */
-  readonly byMiss: Map<MissReason['code'], number>
-  /** Milliseconds that launchers waited, by where the call ended up. */
-  readonly waitedMs: Record<JobPlace['at'], number>
-  /** The CPU time that calls would have taken here, by where their results came from. */
-  readonly savedCpuMs: Record<'peer' | 'cache', number>
-  /** The actions that this node ran for others, and their CPU time, by the client's name. */
-  readonly byClient: Map<string, number>
-  readonly cpuMsByClient: Map<string, number>
-  /** Cache hits by the node that had the result. */
-  readonly byCache: Map<string, number>
-  readonly byPeer: Map<string, number>
-  /** The part of `byPeer` that are compiles. */
-  readonly compilesByPeer: Map<string, number>
-  readonly byReason: Map<LocalReason, number>
-  /** The part of `byReason` that are compiles. */
-  readonly compilesByReason: Map<LocalReason, number>
-  /** The parts of those two whose cause is counted apart. */
-  readonly byCause: Map<CountedCause, number>
-  readonly compilesByCause: Map<CountedCause, number>
 }
 
 export type JobListener = (record: JobRecord, called: CalledWith) => void
@@ -269,19 +236,14 @@ export class JobLog {
   }
 
   /** Resolves when the calls of a build that are running now have ended and are counted. */
-  over(build: string): Promise<void> {
-    return this.#counted((call) => call.build === build)
+  async over(build: string): Promise<void> {
+    await Promise.all([...this.#pending].map(([promise, call]) => call.build === build && promise))
   }
 
   /** Like `over`, but only for the calls whose launchers have exited. Without a build, for all such calls. */
-  exitedCallsCounted(build?: string): Promise<void> {
-    return this.#counted(
-      (call) => (build === undefined || call.build === build) && call.launcherClosed?.aborted === true,
-    )
-  }
-
-  async #counted(matches: (call: PendingCall) => boolean): Promise<void> {
-    await Promise.all([...this.#pending].map(([promise, call]) => (matches(call) ? promise : undefined)))
+  async exitedCallsCounted(build?: string): Promise<void> {
+    const exited = [...this.#pending].filter(([, call]) => call.launcherClosed?.aborted)
+    await Promise.all(exited.map(([promise, call]) => (build === undefined || call.build === build) && promise))
   }
 
   /** Calls `listener` for each call that ends. */
@@ -293,7 +255,7 @@ export class JobLog {
     if (called !== undefined) for (const listener of this.#listeners) listener(record, called)
     count(this.totals, record)
     if (record.place.at !== 'local') this.totals.savedCpuMs[record.place.at] += Math.round(called?.costMs ?? 0)
-    if (record.build !== undefined) count(this.#build(record.build), record)
+    if (record.build !== undefined) count(getOrInsert(this.#builds, record.build, newTotals), record)
   }
 
   /** Counts an action that ran here for a peer, and returns the name under which it was counted. */
@@ -308,44 +270,53 @@ export class JobLog {
   build(id: string): JobTotals | undefined {
     return this.#builds.get(id)
   }
-
-  #build(id: string): JobTotals {
-    return getOrInsert(this.#builds, id, () => newTotals())
-  }
 }
 
-function newTotals(): JobTotals {
+function newTotals() {
   return {
+    /** All compiler calls. */
     calls: 0,
+    /** Calls that compile one translation unit. */
     compiles: 0,
     remote: 0,
     cached: 0,
+    /** The part of `cached` that are compiles. */
     compilesCached: 0,
+    /** Calls that only link, and those of them that are among `cached`. */
     links: 0,
     linksCached: 0,
+    /** Configure tests, and those of them that are among `cached`. */
     probes: 0,
     probesCached: 0,
+    /** The part of `cached` that was made ahead. */
     ahead: 0,
+    /** The part of `remote` and `cached` that compatible compilers made. */
     compatible: 0,
-    byMiss: new Map(),
+    /** Cache misses by their reason. */
+    byMiss: new Map<MissReason['code'], number>(),
+    /** Milliseconds that launchers waited, by where the call ended up. */
     waitedMs: { peer: 0, cache: 0, local: 0 },
+    /** The CPU time that calls would have taken here, by where their results came from. */
     savedCpuMs: { peer: 0, cache: 0 },
-    byClient: new Map(),
-    cpuMsByClient: new Map(),
-    byCache: new Map(),
-    byPeer: new Map(),
-    compilesByPeer: new Map(),
-    byReason: new Map(),
-    compilesByReason: new Map(),
-    byCause: new Map(),
-    compilesByCause: new Map(),
+    /** The actions that this node ran for others, and their CPU time, by the client's name. */
+    byClient: new Map<string, number>(),
+    cpuMsByClient: new Map<string, number>(),
+    /** Cache hits by the node that had the result. */
+    byCache: new Map<string, number>(),
+    byPeer: new Map<string, number>(),
+    /** The part of `byPeer` that are compiles. */
+    compilesByPeer: new Map<string, number>(),
+    byReason: new Map<LocalReason, number>(),
+    /** The part of `byReason` that are compiles. */
+    compilesByReason: new Map<LocalReason, number>(),
+    /** The parts of those two whose cause is counted apart. */
+    byCause: new Map<CountedCause, number>(),
+    compilesByCause: new Map<CountedCause, number>(),
   }
 }
 
-function count(
-  totals: JobTotals,
-  { place, miss, compile, probe, link, serialLto, needsOptIn, ahead, repeated, phases, ...more }: JobRecord,
-): void {
+function count(totals: JobTotals, record: JobRecord): void {
+  const { place, miss, compile, probe, link, serialLto, needsOptIn, ahead, repeated, notRepeated, phases } = record
   totals.calls += 1
   totals.waitedMs[place.at] += phases.callMs ?? phases.totalMs
   if (miss !== undefined) increment(totals.byMiss, miss.code)
@@ -368,9 +339,9 @@ function count(
     if (ahead) totals.ahead += 1
     if (place.noEffect) totals.noEffect = (totals.noEffect ?? 0) + 1
     if (repeated) totals.repeated = (totals.repeated ?? 0) + 1
-    if (more.notRepeated) {
+    if (notRepeated) {
       totals.notRepeated ??= new Map()
-      increment(totals.notRepeated, more.notRepeated)
+      increment(totals.notRepeated, notRepeated)
     }
     increment(totals.byCache, nameIn(totals.byCache, place.name))
   } else {

@@ -5,27 +5,10 @@ import type { PathTable } from '../../inputs/path-table.ts'
 import type { KnownPeer } from '../../scheduler/peers/peer-table.ts'
 import type { ToolchainsInUse } from '../../shipping/toolchains-in-use.ts'
 import type { Call } from '../calls/call.ts'
-import type { ServingComponents } from '../serving/components.ts'
+import type { CommonComponents } from '../serving/components.ts'
 
 /** What the tools use of a node. */
-export interface ToolComponents
-  extends Pick<
-      ServingComponents,
-      | 'clock'
-      | 'log'
-      | 'localSlots'
-      | 'lightSlots'
-      | 'pendingOutputs'
-      | 'treeFiles'
-      | 'nameOf'
-      | 'privacy'
-      | 'cacheRules'
-      | 'innerCalls'
-      | 'runInNode'
-      | 'temporaryFolder'
-      | 'temporaryFile'
-    >,
-    Pick<InputCheckComponents, 'folderEvents'> {
+export interface ToolComponents extends CommonComponents, Pick<InputCheckComponents, 'folderEvents'> {
   /** All planning reads files through it. */
   readonly table: PathTable
   readonly random: Random

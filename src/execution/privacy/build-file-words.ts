@@ -88,7 +88,7 @@ export function allExpansions(words: readonly string[], valuesOf: ValuesOf): rea
 }
 
 /** All that a word may stand for. An unknown variable is the present directory at the start, and a wildcard elsewhere. */
-export function expansions(word: string, valuesOf: ValuesOf): readonly string[] {
+function expansions(word: string, valuesOf: ValuesOf): readonly string[] {
   const found: string[] = []
   let stepsLeft = VALUES_MAX * DEPTH_MAX
   const expand = (text: string, depth: number): void => {

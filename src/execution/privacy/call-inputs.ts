@@ -61,10 +61,8 @@ export class CallInputs {
       const { directories, nonHeaders, files } = Tree.of(tree)
       this.#inputFolders.addFolders(directories.map(nativeFolder))
       this.#inputFolders.addFolders(tree.links.map(({ path }) => dirname(nativePath(path))))
-      this.#inherit(
-        nonHeaders.map(resolvedPath).filter((path) => this.#isNew(path)),
-        () => files.map(resolvedPath),
-      )
+      const unseen = nonHeaders.map(resolvedPath).filter((path) => this.#isNew(path))
+      this.#inherit(unseen, () => files.map(resolvedPath))
     }
     if (!this.#isNew(args)) return
     const named = this.#components.namedPaths(program, args)
@@ -84,10 +82,8 @@ export class CallInputs {
     const real = paths.map(this.#components.files.realPath)
     for (const path of real) this.namedFiles.push(path)
     this.#inputFolders.addFolders([...paths, ...real].map((path) => dirname(resolve(path))))
-    this.#inherit(
-      real.filter((path) => !HEADER.test(path)),
-      () => real,
-    )
+    const nonHeaders = real.filter((path) => !HEADER.test(path))
+    this.#inherit(nonHeaders, () => real)
   }
 
   /** Takes over what an earlier call with these arguments was found to read. Its headers are undefined if they are lost. */

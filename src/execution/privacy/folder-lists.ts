@@ -1,3 +1,4 @@
+import type { SQLInputValue } from 'node:sqlite'
 import { nulSeparated, type Row, type Tables } from '../../base/state/tables.ts'
 import { type MarkerFiles, withAncestors } from './marker.ts'
 import { MarkerSearch } from './marker-search.ts'
@@ -7,12 +8,6 @@ export function foldersOf(tables: Tables, rows: readonly Row[]): readonly string
   return [...new Set(rows.map((row) => Number(row['folders'])))]
     .flatMap((id) => tables.all('SELECT paths FROM folders WHERE id = ?', id))
     .flatMap((row) => nulSeparated(row['paths']))
-}
-
-function folderListId(tables: Tables, folders: readonly string[]): number {
-  const paths = folders.join('\0')
-  const known = tables.get('SELECT id FROM folders WHERE paths = ?').get(paths)
-  return Number(known?.['id'] ?? tables.get('INSERT INTO folders (paths) VALUES (?)').run(paths).lastInsertRowid)
 }
 
 /**
@@ -46,16 +41,18 @@ export class RepeatedRows {
 
   /** The id of a list of directories, which is added if it is new. The outputs of one call share their list. */
   listId(folders: readonly string[]): number {
-    return this.#ids.getOrInsertComputed(folders, () => folderListId(this.#tables, folders))
+    return this.#ids.getOrInsertComputed(folders, () => {
+      const [tables, paths] = [this.#tables, folders.join('\0')]
+      const known = tables.get('SELECT id FROM folders WHERE paths = ?').get(paths)
+      return Number(known?.['id'] ?? tables.get('INSERT INTO folders (paths) VALUES (?)').run(paths).lastInsertRowid)
+    })
   }
 
   /** `placesOf` gives the directories without which a row is obsolete. One that a marker covers never is. */
   trim(
-    {
-      table,
-      condition,
-      values,
-    }: { table: string; condition: string; values: readonly (string | number | Uint8Array | null)[] },
+    table: string,
+    condition: string,
+    values: readonly SQLInputValue[],
     placesOf: (row: Row, folders: readonly string[]) => readonly string[],
   ): void {
     const tables = this.#tables

@@ -1,10 +1,11 @@
-import { lstatSync, readdirSync, realpathSync } from 'node:fs'
+import { lstatSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { FOLDERS_MAX, sharedPath } from '../../action/tree-files.ts'
 import { memoize } from '../../base/collections/memoize.ts'
 import { nearest } from '../../base/data/nearest.ts'
 import { errnoOf } from '../../base/errors.ts'
 import { ifThere } from '../../base/files/if-there.ts'
+import { namesIn } from '../../base/files/names-in.ts'
 import { DESTINATION_VARIABLES } from '../../base/launcher/build-variables.ts'
 
 /** Marks a directory and everything below it as local-only. Only its name counts, so no content can be misread. */
@@ -36,12 +37,8 @@ export const systemMarkerFiles: MarkerFiles = {
       return !NO_SUCH_NAME.has(errnoOf(error))
     }
   },
-  realPath(path) {
-    return ifThere(() => realpathSync.native(path)) ?? path
-  },
-  namesIn(folder) {
-    return ifThere(() => readdirSync(folder)) ?? [] // `mayExist` decides about such a directory.
-  },
+  realPath: (path) => ifThere(() => realpathSync.native(path)) ?? path,
+  namesIn, // `mayExist` decides about a directory that cannot be listed.
 }
 
 /**

@@ -7,11 +7,6 @@ import { unnoted } from '../../inputs/dependencies.ts'
 import type { Call } from '../calls/call.ts'
 import { BuildFileCache, BuildFileSearch } from './build-file-search.ts'
 
-export interface NamedMarkersComponents {
-  readonly clock: Pick<Clock, 'now'>
-  readonly log: Logger
-}
-
 /** The command that the user gave `hgbuild`. */
 export interface BuildCommand {
   readonly words: readonly string[]
@@ -24,23 +19,15 @@ const SEARCHES_MAX = 4
 const REUSE_FACTOR = 100
 
 /** Finds the marked directory that a call's build names. Generators run unseen, so any of its sources may come from there. */
-export class NamedMarkers {
-  readonly #components: NamedMarkersComponents
-  readonly #cache = new BuildFileCache()
-  readonly #searches = lruCache<string, { readonly search: BuildFileSearch; validUntil: number }>(SEARCHES_MAX)
-
-  constructor(components: NamedMarkersComponents) {
-    this.#components = components
-  }
-
-  of({ hello, env, options, launcher }: Call, command: BuildCommand | undefined): string | undefined {
-    const { clock, log } = this.#components
+export function namedMarkers({ clock, log }: { readonly clock: Pick<Clock, 'now'>; readonly log: Logger }) {
+  const cache = new BuildFileCache()
+  const searches = lruCache<string, { readonly search: BuildFileSearch; validUntil: number }>(SEARCHES_MAX)
+  return ({ hello, env, options, launcher }: Call, command: BuildCommand | undefined): string | undefined => {
     const began = clock.now()
     // The report of a repeated hit lacks the environment, so its search proves less.
     const id = `${options.build ?? ''} ${hello.env.some((each) => /^PATH=/i.test(each))}`
-    const last = this.#searches.get(id)
-    const kept =
-      last && began < last.validUntil ? last : { search: new BuildFileSearch(this.#cache), validUntil: began }
+    const last = searches.get(id)
+    const kept = last && began < last.validUntil ? last : { search: new BuildFileSearch(cache), validUntil: began }
     const { search } = kept
     const { size } = search
     const parent = launcher?.pid === undefined ? undefined : findParent(launcher.pid, isBuildTool)
@@ -49,9 +36,9 @@ export class NamedMarkers {
       search.addDirectory(hello.cwd, env)
     })
     if (search.size > size) kept.validUntil += REUSE_FACTOR * (clock.now() - began)
-    this.#searches.set(id, kept)
+    searches.set(id, kept)
     if (search.marked === undefined) return undefined
-    this.#searches.delete(id) // Calls that belong to no build share a search only while it finds nothing.
+    searches.delete(id) // Calls that belong to no build share a search only while it finds nothing.
     if (options.build) log.info('a build stays local because it names a marked directory', { directory: search.marked })
     return search.marked
   }

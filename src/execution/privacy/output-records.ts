@@ -3,7 +3,6 @@ import { HEADER } from '../../action/tree-files.ts'
 import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { statStamp } from '../../base/files/file-stamp.ts'
-import type { ExactStats } from '../../base/files/inodes.ts'
 import type { Row, Tables } from '../../base/state/tables.ts'
 import {
   archiveMembers,
@@ -18,18 +17,17 @@ import { foldersOf, RepeatedRows } from './folder-lists.ts'
 import { type DeferredLookup, InputFolders, type RecordedInputFolders } from './input-folders.ts'
 import type { MarkerFiles } from './marker.ts'
 import { MarkerSearch } from './marker-search.ts'
-import { OutputSummary } from './output-summary.ts'
 import {
   insertOutput,
   lastRowAt,
   OUTPUT_TABLES,
   type Output,
+  OutputSummary,
   pruneOutputs,
   rowsOfCopy,
   rowsOfMember,
   UNKNOWN_SIZE,
 } from './output-tables.ts'
-import type { RecordFailure } from './record-failure.ts'
 import { RecordFile, type RecordFileComponents } from './record-file.ts'
 import { isSourceName } from './source-records.ts'
 
@@ -69,18 +67,15 @@ interface Archive {
  * Remembers what each output of a call was made from. Programs such as `ar` and `cp` run unseen, so an output is also
  * recognized elsewhere and inside archives: by its name and size or, if it is private, by its contents. Paths are real paths.
  */
-export class OutputRecords {
+export class OutputRecords extends RecordFile<NotedOutput> {
   readonly #files: MarkerFiles
   readonly #reports: OutputRecordsComponents['reports']
-  readonly #file: RecordFile<NotedOutput>
   readonly #running = new Map<InputFolders, readonly string[]>()
   readonly #archives = lruCache<string, Archive>(ARCHIVES_MAX)
   #summary: OutputSummary | undefined
 
   constructor(components: OutputRecordsComponents) {
-    this.#files = components.files
-    this.#reports = components.reports
-    this.#file = new RecordFile(components, {
+    super(components, {
       kind: OUTPUT_TABLES,
       apply: (tables, outputs) => this.#insert(tables, outputs),
       prune: (tables) => {
@@ -88,14 +83,12 @@ export class OutputRecords {
         this.#summary = undefined
       },
     })
-  }
-
-  get isAvailable(): boolean {
-    return this.#file.isAvailable
+    this.#files = components.files
+    this.#reports = components.reports
   }
 
   begin(inputFolders: InputFolders, paths: readonly string[]): RunningOutputs {
-    const before = paths.map(fileStat).map(stampOf)
+    const before = paths.map(stampOf)
     let isPrivate = false
     const mayBePrivate = () => isPrivate || inputFolders.deferred.size > 0
     const examine = (path: string, at: number): readonly Output[] => {
@@ -112,7 +105,7 @@ export class OutputRecords {
         if (isPrivate || !this.#running.has(inputFolders)) return
         isPrivate = true
         this.#add(inputFolders, paths.map(unknownOutput))
-        if (this.#file.isAvailable) this.#file.write()
+        if (this.isAvailable) this.write()
       },
       wrote: (path, contents) => {
         if (mayBePrivate() && paths.includes(path))
@@ -133,7 +126,7 @@ export class OutputRecords {
   /** Records outputs that a launcher has written by itself, and that may have moved since. Only private ones have a digest. */
   addFinished(inputFolders: InputFolders, outputs: readonly Output[]): void {
     this.#add(inputFolders, outputs)
-    if (outputs.some(({ digest }) => digest !== undefined) && this.#file.isAvailable) this.#file.write()
+    if (outputs.some(({ digest }) => digest !== undefined) && this.isAvailable) this.write()
   }
 
   /**
@@ -144,12 +137,12 @@ export class OutputRecords {
     this.#reports?.catchUp()
     const outputHeaders = (summary: OutputSummary) =>
       summary.headers.size === 0 ? [] : headers().filter((path) => summary.headers.has(path))
-    const summary = this.#summary ?? this.#file.read((tables) => this.#summaryOf(tables))
+    const summary = this.#summary ?? this.read((tables) => this.#summaryOf(tables))
     if (summary === undefined) {
       const ofHeaders = deferredFolders((tables) => this.#lookUp(tables, outputHeaders(this.#summaryOf(tables))))
       return [...this.#find(new Set(files)), ofHeaders]
     }
-    const candidates = this.#file.isAvailable ? [...files].filter((path) => summary.mayMatch(path)) : files
+    const candidates = this.isAvailable ? [...files].filter((path) => summary.mayMatch(path)) : files
     return this.#find(new Set([...candidates, ...outputHeaders(summary)]))
   }
 
@@ -158,33 +151,25 @@ export class OutputRecords {
     const names = new Set(Array.from(paths, (path) => basename(path)))
     const hasArchive = [...names].some(isArchiveName)
     const mayMatch = ({ path, digest }: Output) => hasArchive || digest || names.has(basename(path))
-    if (this.#file.isAvailable && this.#file.unwritten.some(mayMatch)) this.#file.write()
+    if (this.isAvailable && this.unwritten.some(mayMatch)) this.write()
     const running = [...this.#running].filter(([, outputs]) => outputs.some((path) => paths.has(path)))
     // The records of these paths describe earlier files.
     const unfinished = new Set(running.flatMap(([, outputs]) => outputs))
     const finished = [...paths].filter((path) => !unfinished.has(path))
-    const recorded = this.#file.read((tables) => this.#lookUp(tables, finished)) ?? [this.#defer(finished)]
+    const recorded = this.read((tables) => this.#lookUp(tables, finished)) ?? [this.#defer(finished)]
     return [...recorded, ...running.map(([inputFolders]) => inputFolders)]
   }
 
   /** Whether the latest recorded output at a path has this size. */
   has(path: string, bytes: number): boolean {
-    if (this.#file.isAvailable && this.#file.unwritten.some((output) => output.path === path)) this.#file.write()
-    return this.#file.read((tables) => lastRowAt(tables, path)[0]?.['bytes'] === bytes) ?? false
-  }
-
-  check(): RecordFailure | undefined {
-    return this.#file.check()
-  }
-
-  stop(): void {
-    this.#file.stop()
+    if (this.isAvailable && this.unwritten.some((output) => output.path === path)) this.write()
+    return this.read((tables) => lastRowAt(tables, path)[0]?.['bytes'] === bytes) ?? false
   }
 
   #summaryOf(tables: Tables): OutputSummary {
     if (this.#summary !== undefined) return this.#summary
     const summary = new OutputSummary(tables)
-    for (const output of this.#file.unwritten) summary.add(output)
+    for (const output of this.unwritten) summary.add(output)
     for (const path of [...this.#running.values()].flat()) summary.add({ path })
     this.#summary = summary
     return summary
@@ -209,10 +194,8 @@ export class OutputRecords {
       const members = archiveMembers(file)
       return { members, namesAndSizes: new Set(members.flatMap(({ name, bytes }) => [name, bytes])) }
     })
-    archive.inputFolders ??= inputFoldersOf(
-      tables,
-      archive.members.flatMap((member) => rowsOfMember(tables, member)),
-    )
+    const rows = () => archive.members.flatMap((member) => rowsOfMember(tables, member))
+    archive.inputFolders ??= inputFoldersOf(tables, rows())
     return archive.inputFolders
   }
 
@@ -227,7 +210,7 @@ export class OutputRecords {
     })
     return deferredFolders((tables) =>
       seen.flatMap(({ path, bytes, stamp }) => {
-        if (stampOf(fileStat(path)) === stamp) return this.#lookUp(tables, [path])
+        if (stampOf(path) === stamp) return this.#lookUp(tables, [path])
         const last = lastRowAt(tables, path)
         const isKnown = last[0]?.['bytes'] === bytes || isSourceName(path) || HEADER.test(path)
         return isKnown ? inputFoldersOf(tables, last) : { folders: [], isPrivate: true }
@@ -238,16 +221,8 @@ export class OutputRecords {
   #add(inputFolders: InputFolders, outputs: readonly Output[]): void {
     const { isPrivate, deferred } = inputFolders
     for (const output of outputs) {
-      const { path, bytes, digest } = output
       this.#summary?.add(output)
-      this.#file.add({
-        path,
-        bytes,
-        digest,
-        folders: inputFolders.innermostFolders(),
-        isPrivate,
-        deferred: [...deferred],
-      })
+      this.add({ ...output, folders: inputFolders.innermostFolders(), isPrivate, deferred: [...deferred] })
     }
   }
 
@@ -286,7 +261,8 @@ function deferredFolders(lookUp: DeferredLookup): RecordedInputFolders {
   return { folders: [], isPrivate: false, deferred: [lookUp] }
 }
 
-function stampOf(stat: ExactStats | undefined): string | undefined {
+function stampOf(path: string): string | undefined {
+  const stat = fileStat(path)
   return stat && statStamp(stat)
 }
 

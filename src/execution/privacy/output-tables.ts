@@ -1,7 +1,8 @@
 import { basename, dirname, sep } from 'node:path'
+import { HEADER } from '../../action/tree-files.ts'
 import { FORMAT_VERSIONS } from '../../base/state/format-versions.ts'
 import type { Row, Tables } from '../../base/state/tables.ts'
-import { type FilePart, headDigest } from './file-parts.ts'
+import { type FilePart, headDigest, isArchiveName } from './file-parts.ts'
 import { isRecentIn, type RepeatedRows } from './folder-lists.ts'
 import type { RecordKind } from './record-file.ts'
 
@@ -53,7 +54,7 @@ export function insertOutput(
     .run(...values, path, repeats.listId(folders))
   if (digest === '') return // Nothing shows that the other rows describe the same file.
   const condition = 'name = ? AND bytes = ? AND digest IS ? AND private = ?'
-  repeats.trim({ table: 'outputs', condition, values }, (row) => [dirname(String(row['path']))])
+  repeats.trim('outputs', condition, values, (row) => [dirname(String(row['path']))])
 }
 
 const LAST_AT_PATH = 'SELECT * FROM outputs WHERE name = ? AND path = ? ORDER BY id DESC LIMIT 1'
@@ -93,10 +94,8 @@ export function rowsOfCopy(tables: Tables, part: FilePart): readonly Row[] {
   const shared = select(tables, 'name = ? AND bytes = ? AND digest IS NULL', name, bytes)
   const ofThisSize = 'bytes = ?1 AND digest IS NOT NULL'
   if (tables.all(`SELECT 1 FROM outputs WHERE ${ofThisSize} LIMIT 1`, bytes).length === 0) return shared
-  return [
-    ...select(tables, `${ofThisSize} AND (?2 = '' OR digest IN ('', ?2))`, bytes, headDigest(part) ?? ''),
-    ...shared,
-  ]
+  const equal = select(tables, `${ofThisSize} AND (?2 = '' OR digest IN ('', ?2))`, bytes, headDigest(part) ?? '')
+  return [...equal, ...shared]
 }
 
 function select(tables: Tables, condition: string, ...values: readonly (string | number)[]): readonly Row[] {
@@ -108,3 +107,33 @@ function rangeBelow(folder: string): readonly [string, string] {
   const name = folder.endsWith(sep) ? folder.slice(0, -1) : folder
   return [name + sep, name + String.fromCharCode(sep.charCodeAt(0) + 1)]
 }
+
+/** Tells without a query that an input is no recorded output, which is true of nearly all sources and headers. */
+export class OutputSummary {
+  /** The outputs that are named like headers. Other headers need not be looked up. */
+  readonly headers = new Set<string>()
+  /** Those of objects and dependency files are too many to keep. */
+  readonly #names = new Set<string>()
+  /** A private output is recognized under any name. */
+  #hasPrivate: boolean
+
+  constructor(tables: Tables) {
+    this.#hasPrivate = tables.all('SELECT 1 FROM outputs WHERE digest IS NOT NULL LIMIT 1').length > 0
+    for (const { path } of tables.all("SELECT path FROM outputs WHERE name NOT GLOB '*.[od]'"))
+      this.add({ path: String(path) })
+  }
+
+  add({ path, digest }: Pick<Output, 'path'> & Partial<Output>): void {
+    this.#hasPrivate ||= digest !== undefined
+    if (NUMEROUS.test(path)) return
+    this.#names.add(basename(path))
+    if (HEADER.test(path)) this.headers.add(path)
+  }
+
+  /** False only if the file neither is nor contains an output. */
+  mayMatch(path: string): boolean {
+    return this.#hasPrivate || NUMEROUS.test(path) || isArchiveName(path) || this.#names.has(basename(path))
+  }
+}
+
+const NUMEROUS = /\.[od]$/

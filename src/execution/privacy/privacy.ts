@@ -5,7 +5,7 @@ import { getOrInsert } from '../../base/collections/memoize.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
 import type { Call } from '../calls/call.ts'
-import type { FilesRead } from '../calls/files-read.ts'
+import type { FilesRead } from '../calls/job-log.ts'
 import { foldersIn, type NamedPathsOf } from '../calls/named-paths.ts'
 import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
 import { CallInputs, type RecordedInputs, type RepeatedInputs, resolvedPath } from './call-inputs.ts'
@@ -15,7 +15,7 @@ import type { InputFolders } from './input-folders.ts'
 import { MARKED_BUILD, type MarkerFiles, projectRoot, withAncestors } from './marker.ts'
 import { MarkerSearch } from './marker-search.ts'
 import type { NamedDestinations } from './named-destinations.ts'
-import type { BuildCommand, NamedMarkers } from './named-markers.ts'
+import type { BuildCommand, namedMarkers } from './named-markers.ts'
 import type { OutputRecords, RunningOutputs } from './output-records.ts'
 import type { RecordFailure } from './record-failure.ts'
 import type { ResultFolders } from './result-folders.ts'
@@ -38,7 +38,7 @@ export interface PrivacyComponents {
   /** The command of a build that began under an earlier node. */
   readonly commandOfBuild?: (build: string) => BuildCommand | undefined
   readonly readsSecret?: (call: Call, inputs: () => readonly string[]) => boolean
-  readonly namedMarkers?: Pick<NamedMarkers, 'of'>
+  readonly namedMarkers?: ReturnType<typeof namedMarkers>
 }
 
 /** A build whose end is never reported is dropped after this many others. */
@@ -150,14 +150,10 @@ export class Privacy {
    * It takes the files that the call's launcher still holds back, by name.
    */
   trackOutputs(call: Call, names: readonly string[]): (held?: ReadonlyMap<string, Uint8Array>) => boolean {
-    const inputs = this.#inputsOf(call)
     const realFolders = new Map<string, string>()
-    const outputs = this.#components.outputs.begin(
-      inputs.inputFolders(),
-      names.map((name) => this.#outputPath(call, name, realFolders)),
-    )
-    this.#outputsOfCalls.set(call.times, outputs)
     const pathOf = (name: string) => this.#outputPath(call, name, realFolders)
+    const outputs = this.#components.outputs.begin(this.#inputsOf(call).inputFolders(), names.map(pathOf))
+    this.#outputsOfCalls.set(call.times, outputs)
     return (held) => outputs.end(held && new Map(Array.from(held, ([name, contents]) => [pathOf(name), contents])))
   }
 
@@ -267,11 +263,8 @@ export class Privacy {
     const { options, hello } = job.call
     const { inputs, command = hello } = job.action ?? {}
     const named = ({ args }: typeof command) => this.#components.namedPaths(hello.compiler, args)
-    if (
-      !options.remote ||
-      this.#isInPrivateBuild(() => [hello, command].flatMap((each) => foldersIn(hello.cwd, named(each))))
-    )
-      return 'remote-off'
+    const namedFolders = () => [hello, command].flatMap((each) => foldersIn(hello.cwd, named(each)))
+    if (!options.remote || this.#isInPrivateBuild(namedFolders)) return 'remote-off'
     const inputFolders = this.#inputFoldersOf(job)
     const unmarked = job.batch?.unmarked
     const folders = unmarked ? withAncestors(inputFolders.innermostFolders(), unmarked) : inputFolders.folders
@@ -314,7 +307,7 @@ export class Privacy {
     const { commandOfBuild, namedMarkers } = this.#components
     const recall = (id: string) => this.#buildOf(commandOfBuild?.(id))
     const build = options.build ? getOrInsert(this.#builds, options.build, recall) : this.#buildOf(undefined)
-    build.marked ??= namedMarkers?.of(call, build.command)
+    build.marked ??= namedMarkers?.(call, build.command)
     inputs.inputFolders().addFolders([...build.folders, ...this.#withRealPath(env.get(MARKED_BUILD))])
     if (build.marked !== undefined) inputs.inputFolders().addFolders([build.marked])
     this.#inputsOfCalls.set(times, inputs)
@@ -357,10 +350,8 @@ export class Privacy {
     const named = foldersIn(cwd, namedPaths(compiler, [...args, ...inFiles])).map(files.realPath)
     // An `#include` may leave those with `..`.
     const projects = [...new Set([cwd, ...namedFiles.map(dirname)])].map((folder) => this.projectOf(folder))
-    return {
-      digests,
-      directories: [...new Set([...named, ...projects])].filter((folder) => dirname(folder) !== folder),
-    }
+    const directories = [...new Set([...named, ...projects])].filter((folder) => dirname(folder) !== folder)
+    return { digests, directories }
   }
 
   /** Whether one of these files is private, or may be. For work that belongs to no call. */

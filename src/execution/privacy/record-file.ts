@@ -19,7 +19,7 @@ export interface RecordFileComponents {
   readonly open: (kind: RecordKind, unavailable: (why: string) => void) => Tables
 }
 
-export interface RecordFileInit<Change> {
+interface RecordFileInit<Change> {
   readonly kind: RecordKind
   /** These two run inside a transaction, which may fail and be repeated. */
   readonly apply: (tables: Tables, changes: readonly Change[]) => void

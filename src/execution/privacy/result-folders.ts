@@ -1,13 +1,10 @@
 import { join } from 'node:path'
-import type { Clock } from '../../base/clock.ts'
-import type { Logger } from '../../base/log.ts'
 import { damagedCopyOf, FORMAT_VERSIONS } from '../../base/state/format-versions.ts'
 import { nulSeparated, type Tables } from '../../base/state/tables.ts'
 import { foldersOf, isRecentIn, RepeatedRows } from './folder-lists.ts'
 import { type MarkerFiles, withAncestors } from './marker.ts'
 import { MarkerSearch } from './marker-search.ts'
-import type { RecordFailure } from './record-failure.ts'
-import { RecordFile, type RecordKind, recordsIn } from './record-file.ts'
+import { RecordFile, type RecordFileComponents, type RecordKind, recordsIn } from './record-file.ts'
 
 const KIND: RecordKind = {
   name: 'record of results’ directories',
@@ -25,9 +22,7 @@ const RESULTS_MAX = 500_000
 /** How long a misspelt marker may go unnoticed. */
 const LISTINGS_VALID_MS = 10_000
 
-export interface ResultFoldersComponents {
-  readonly clock: Clock
-  readonly log: Logger
+export interface ResultFoldersComponents extends Omit<RecordFileComponents, 'open'> {
   readonly files: MarkerFiles
 }
 
@@ -37,29 +32,22 @@ interface NotedResult {
 }
 
 /** Records the directories that each shared result was made from, so that a later marker covers that result too. */
-export class ResultFolders {
+export class ResultFolders extends RecordFile<NotedResult> {
   readonly #components: ResultFoldersComponents
-  readonly #file: RecordFile<NotedResult>
   /** While this exists, a result without a row may have lost it. */
   readonly #damagedCopy: string
   #markers: { readonly search: MarkerSearch; readonly since: number } | undefined
 
   constructor(components: ResultFoldersComponents, { stateDirectory }: { readonly stateDirectory: string }) {
     const { clock, log, files } = components
+    const apply = (tables: Tables, results: readonly NotedResult[]) => insert(tables, files, results)
+    super({ clock, log, open: recordsIn(stateDirectory, log) }, { kind: KIND, apply, prune })
     this.#components = components
     this.#damagedCopy = damagedCopyOf(join(stateDirectory, KIND.file))
-    this.#file = new RecordFile(
-      { clock, log, open: recordsIn(stateDirectory, log) },
-      { kind: KIND, apply: (tables, results) => insert(tables, files, results), prune },
-    )
-  }
-
-  get isAvailable(): boolean {
-    return this.#file.isAvailable
   }
 
   note(key: string, folders: readonly string[]): void {
-    this.#file.add({ key, folders })
+    this.add({ key, folders })
   }
 
   /**
@@ -68,11 +56,10 @@ export class ResultFolders {
    */
   isMarked(key: string, unmarked = new Set<string>()): boolean {
     const { clock, files } = this.#components
-    const written = this.#file.read((tables) => foldersOf(tables, rowsOf(tables, key)))
+    const query = 'SELECT folders FROM results WHERE key = ?'
+    const written = this.read((tables) => foldersOf(tables, tables.all(query, Buffer.from(key, 'hex'))))
     if (written === undefined) return true
-    const folders = written.concat(
-      ...this.#file.unwritten.filter((each) => each.key === key).map((each) => each.folders),
-    )
+    const folders = written.concat(...this.unwritten.filter((each) => each.key === key).map((each) => each.folders))
     if (folders.length === 0) return files.mayExist(this.#damagedCopy)
     if (this.#markers === undefined || clock.now() - this.#markers.since > LISTINGS_VALID_MS)
       this.#markers = { search: new MarkerSearch(files), since: clock.now() }
@@ -85,8 +72,8 @@ export class ResultFolders {
   /** Like `isMarked`, for all keys at once. Undefined if the record is unavailable. */
   markedKeys(): Pick<ReadonlySet<string>, 'has'> | undefined {
     const { files } = this.#components
-    this.#file.write()
-    return this.#file.read((tables) => {
+    this.write()
+    return this.read((tables) => {
       const keysOf = (condition: string, ...values: number[]) =>
         tables.all(`SELECT lower(hex(key)) AS key FROM results ${condition}`, ...values).map(({ key }) => String(key))
       const marked = new Set(markedLists(tables, files).flatMap((id) => keysOf('WHERE folders = ?', id)))
@@ -95,22 +82,6 @@ export class ResultFolders {
       return { has: (key) => marked.has(key) || !known.has(key) }
     })
   }
-
-  flush(): void {
-    this.#file.write()
-  }
-
-  check(): RecordFailure | undefined {
-    return this.#file.check()
-  }
-
-  stop(): void {
-    this.#file.stop()
-  }
-}
-
-function rowsOf(tables: Tables, key: string) {
-  return tables.all('SELECT folders FROM results WHERE key = ?', Buffer.from(key, 'hex'))
 }
 
 /** The ids of the lists that have a marked directory. */
@@ -130,7 +101,7 @@ function insert(tables: Tables, files: MarkerFiles, results: readonly NotedResul
     const row = [repeats.listId(folders), bytes]
     if (tables.get(IS_UNCHANGED).get(...row)) continue
     tables.get('REPLACE INTO results (folders, key) VALUES (?, ?)').run(...row)
-    repeats.trim({ table: 'results', condition: 'key = ?', values: [bytes] }, (_row, listed) => listed)
+    repeats.trim('results', 'key = ?', [bytes], (_row, listed) => listed)
   }
 }
 

@@ -19,10 +19,7 @@ export function fileFinder(
   files.forEach(({ path }, index) => void indexes.set(path, index))
   const absolute = resolverIn(cwd)
   const realFolders = new Map<string, string>()
-  const inRealFolder = (path: string) => {
-    const folder = realFolders.getOrInsertComputed(dirname(path), () => realPath(dirname(path)))
-    return join(folder, basename(path))
-  }
+  const inRealFolder = (path: string) => join(realFolders.getOrInsertComputed(dirname(path), realPath), basename(path))
   return (name) => {
     const path = indexes.has(name) ? name : absolute(name)
     return indexes.get(path) ?? indexes.get(inRealFolder(path)) ?? indexes.get(realPath(path))

@@ -6,10 +6,8 @@ import { parseSubject } from '../../base/programs/tool-names.ts'
 import { GUESSED_EXTENSIONS } from '../../base/programs/tool-programs.ts'
 import { FORMAT_VERSIONS } from '../../base/state/format-versions.ts'
 import type { Tables } from '../../base/state/tables.ts'
-import type { FilesRead } from '../calls/files-read.ts'
-import type { CalledWith, JobRecord } from '../calls/job-log.ts'
+import type { CalledWith, FilesRead, JobRecord } from '../calls/job-log.ts'
 import { type MarkerFiles, parentOf, withAncestors } from './marker.ts'
-import type { RecordFailure } from './record-failure.ts'
 import { RecordFile, type RecordFileComponents, type RecordKind } from './record-file.ts'
 
 const KIND: RecordKind = {
@@ -62,23 +60,22 @@ const ADD_DIRECTORY = `INSERT INTO private_directories
  * - `private_directories`: where a private source's headers may be, if they are not known. Each ends with a separator.
  * - `public`: the files that other compiles have read while anything was private.
  */
-export class SourceRecords {
+export class SourceRecords extends RecordFile<Statement> {
   readonly #components: SourceRecordsComponents
-  readonly #file: RecordFile<Statement>
   /** Most machines have no private source, and are spared the search for one. Undefined until that is known. */
   #hasPrivate: boolean | undefined
   /** What was last recorded of a file, so that a header is not written again for each compile. */
   readonly #recent = lruCache<string, { readonly digest: string; readonly isPrivate: boolean }>(RECENT_FILES_MAX)
 
   constructor(components: SourceRecordsComponents) {
-    this.#components = components
-    this.#file = new RecordFile(components, {
+    super(components, {
       kind: KIND,
       apply(tables, statements) {
         for (const [text, ...values] of statements) tables.get(text).run(...values)
       },
       prune: (tables) => prune(tables, components.clock.wallTime()),
     })
+    this.#components = components
   }
 
   /** A private call makes its inputs private, until a build reads them without that restriction. */
@@ -99,24 +96,24 @@ export class SourceRecords {
     if (sources.length === 0) return
     this.#hasPrivate = true
     for (const source of sources) {
-      this.#file.add([ADD_PRIVATE_SOURCE, source])
+      this.add([ADD_PRIVATE_SOURCE, source])
       this.#recent.delete(source)
       // No build compiles a configure test again, which would release its directories.
-      for (const directory of probe ? [] : directories) this.#file.add([ADD_DIRECTORY, source, join(directory, sep)])
+      for (const directory of probe ? [] : directories) this.add([ADD_DIRECTORY, source, join(directory, sep)])
     }
     for (const [path, digest] of digests) {
       const last = this.#recent.get(path)
       if (sources.includes(path) || (last?.digest === digest && (last.isPrivate || digest !== ''))) continue
       this.#recent.set(path, { digest, isPrivate: true })
-      this.#file.add([ADD_PRIVATE_INPUT, path, digest])
+      this.add([ADD_PRIVATE_INPUT, path, digest])
     }
-    if (this.#file.isAvailable) this.#file.write()
+    if (this.isAvailable) this.write()
   }
 
   #notePublic({ repeated }: Pick<JobRecord, 'repeated'>, source: string, { filesRead }: CalledWith): void {
     // The inputs of a repeated hit would have to be read from its record.
-    if (repeated && this.#file.read((tables) => includesPrivate(tables, [source])) === false) return
-    this.#file.add(['DELETE FROM private_directories WHERE source = ?', source])
+    if (repeated && this.read((tables) => includesPrivate(tables, [source])) === false) return
+    this.add(['DELETE FROM private_directories WHERE source = ?', source])
     this.noteShared(() => new Map([[source, ''], ...(filesRead?.() ?? NOTHING_READ).digests]))
   }
 
@@ -127,56 +124,45 @@ export class SourceRecords {
       const last = this.#recent.get(path)
       if (last?.digest === digest && !last.isPrivate) continue
       this.#recent.set(path, { digest, isPrivate: false })
-      this.#file.add(['DELETE FROM private WHERE source = ?', path])
-      this.#file.add(['REPLACE INTO public VALUES (?, ?)', path, digest])
+      this.add(['DELETE FROM private WHERE source = ?', path])
+      this.add(['REPLACE INTO public VALUES (?, ?)', path, digest])
     }
   }
 
   /** Whether only private compiles have read, or may have read, one of these real paths. Undefined if that is not known. */
   isAnyPrivate(paths: () => readonly string[]): boolean | undefined {
     if (this.#lacksPrivate()) return false
-    if (this.#file.isAvailable && this.#file.unwritten.length > 0) this.#file.write()
+    if (this.isAvailable && this.unwritten.length > 0) this.write()
     const doubtful = paths().filter((path) => this.#recent.get(path)?.isPrivate !== false)
-    return this.#file.read((tables) => includesPrivate(tables, doubtful))
+    return this.read((tables) => includesPrivate(tables, doubtful))
   }
 
   #lacksPrivate(): boolean {
     const query = 'SELECT 1 FROM private UNION ALL SELECT 1 FROM private_directories LIMIT 1'
-    this.#hasPrivate ??= this.#file.read((tables) => tables.all(query).length > 0)
-    return this.#hasPrivate === false && this.#file.isAvailable
+    this.#hasPrivate ??= this.read((tables) => tables.all(query).length > 0)
+    return this.#hasPrivate === false && this.isAvailable
   }
 
   noteGuess(source: string, peer: string): void {
     const { clock, files } = this.#components
-    this.#file.add(['INSERT OR REPLACE INTO guessed VALUES (?, ?, ?)', files.realPath(source), peer, clock.wallTime()])
+    this.add(['INSERT OR REPLACE INTO guessed VALUES (?, ?, ?)', files.realPath(source), peer, clock.wallTime()])
   }
 
   /** Finds a source by its path, or by the end of its path if `name` is relative. */
   lastGuess(name: string): SentGuess | undefined {
     const query = 'SELECT * FROM guessed WHERE substr(source, -length(?1)) = ?1 ORDER BY at DESC LIMIT 1'
     const end = isAbsolute(name) ? this.#components.files.realPath(name) : sep + normalize(name)
-    this.#file.write()
-    const row = this.#file.read((tables) => tables.all(query, end)[0])
+    this.write()
+    const row = this.read((tables) => tables.all(query, end)[0])
     return row && { peer: String(row['peer']), at: Number(row['at']) }
-  }
-
-  check(): RecordFailure | undefined {
-    return this.#file.check()
-  }
-
-  stop(): void {
-    this.#file.stop()
   }
 }
 
 function includesPrivate(tables: Tables, paths: readonly string[]): boolean {
-  const among = (table: string, column: string, values: readonly string[]) =>
-    tables
-      .all(
-        `SELECT DISTINCT ${column} FROM ${table} WHERE ${column} IN (SELECT value FROM json_each(?))`,
-        JSON.stringify(values),
-      )
-      .map((row) => String(row[column]))
+  const among = (table: string, column: string, values: readonly string[]) => {
+    const query = `SELECT DISTINCT ${column} FROM ${table} WHERE ${column} IN (SELECT value FROM json_each(?))`
+    return tables.all(query, JSON.stringify(values)).map((row) => String(row[column]))
+  }
   if (among('private', 'source', paths).length > 0) return true
   const around = Array.from(withAncestors(paths.map(parentOf)), (directory) => join(directory, sep))
   const directories = among('private_directories', 'directory', around)

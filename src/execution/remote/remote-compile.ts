@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts'
 import { oncePerObject } from '../../base/collections/memoize.ts'
 import { COMPILE_QUEUE_MAX_MS, COMPILE_WALL_MAX_MS } from '../../base/limits/limits.ts'
 import { COMPILE_PROTOCOL } from '../../protocols/compile.ts'
-import type { PeerId } from '../../protocols/mesh.ts'
+import type { MeshSession, PeerId } from '../../protocols/mesh.ts'
 import { PROGRAM_PROTOCOL } from '../../protocols/program.ts'
 import type { SessionPool } from '../../protocols/session-pool.ts'
 import { TreeEncoder } from '../../protocols/tree-dictionary.ts'
@@ -34,22 +34,19 @@ export function createRemoteCompile({ clock, sessions }: RemoteCompileComponents
   return async (peer, request, shipment, signal, expected = [], onEarlyOutput = undefined, reserve = undefined) => {
     const resources = shipment.kind === 'tree' ? shipment.resources : undefined
     const wallMs = resources?.limits.wallMs ?? COMPILE_WALL_MAX_MS
-    const reply = await withDeadline(clock, COMPILE_QUEUE_MAX_MS + wallMs, signal, (deadline) =>
-      sessions.use(
-        peer,
-        shipment.kind === 'project' ? PROGRAM_PROTOCOL : COMPILE_PROTOCOL,
-        async (session, identity) => {
-          const end =
-            shipment.kind === 'text'
-              ? await sendText(session, request, shipment, deadline)
-              : shipment.kind === 'project'
-                ? await sendProject(session, request, shipment, deadline)
-                : await sendTree(session, encoderFor(identity), request, shipment, deadline, onEarlyOutput)
-          return end.status === 'refused' ? end : await receiveResult(session, request.outputs, end, deadline, reserve)
-        },
-        deadline,
-      ),
-    )
+    const protocol = shipment.kind === 'project' ? PROGRAM_PROTOCOL : COMPILE_PROTOCOL
+    const reply = await withDeadline(clock, COMPILE_QUEUE_MAX_MS + wallMs, signal, (deadline) => {
+      const exchange = async (session: MeshSession, identity: WeakKey) => {
+        const end =
+          shipment.kind === 'text'
+            ? await sendText(session, request, shipment, deadline)
+            : shipment.kind === 'project'
+              ? await sendProject(session, request, shipment, deadline)
+              : await sendTree(session, encoderFor(identity), request, shipment, deadline, onEarlyOutput)
+        return end.status === 'refused' ? end : await receiveResult(session, request.outputs, end, deadline, reserve)
+      }
+      return sessions.use(peer, protocol, exchange, deadline)
+    })
     // Thrown outside the session, because after a refusal the session can serve the next job.
     if (!('status' in reply)) return checked(reply, expected)
     throw new RemoteError({ code: 'REMOTE_REFUSED', refusal: reply.code }, `the peer refused: ${reply.code}`)

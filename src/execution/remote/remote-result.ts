@@ -48,20 +48,8 @@ export async function receiveResult(
     if (!wanted.includes(path) || outputs.has(path)) throw malformed('the peer sent a file that nobody asked for')
     outputs.set(path, content ?? (await receiveCompressed(session, { sentBytes, bytes }, reserveOnce, signal)))
   }
-  const { exitCode, signal: endedBy, stdout, stderr, usage, queuedMs, sandboxMs, cached, kept, producer } = reply
-  return {
-    exitCode,
-    signal: endedBy,
-    stdout,
-    stderr,
-    outputs,
-    usage,
-    queuedMs,
-    sandboxMs,
-    cached,
-    kept,
-    ...(producer && { producer }),
-  }
+  const { status: _, producer, ...ended } = reply
+  return { ...ended, outputs, ...(producer && { producer }) }
 }
 
 /** Throws `RemoteError` if a peer reports success, but an output is missing or incomplete. */

@@ -97,13 +97,8 @@ export async function sendTree(
 ): Promise<CompileEnd> {
   const { compiler, driver, tree } = shipment
   const named = encoder.name(tree)
-  const input = {
-    kind: 'tree',
-    compiler,
-    ...(driver && { driver }),
-    ...named,
-    source: newSource(named, shipment),
-  } as const
+  const source = newSource(named, shipment)
+  const input = { kind: 'tree', compiler, ...(driver && { driver }), ...named, source } as const
   await session.write(encodeCompileRequest({ ...request, input }), signal)
   // The first numbers are those of the files, in their order.
   const indexes = lazy(() => new Map(named.used.slice(0, tree.files.length).map((number, index) => [number, index])))
@@ -133,10 +128,8 @@ export async function sendProject(
     bytes: bytes.length,
     ...(!isInline && { digest: sha256(bytes) }),
   }))
-  await session.write(
-    encodeProgramRequest({ target, tool, args, cwd, env, folders, files: named, sentBytes: packed.length, outputs }),
-    signal,
-  )
+  const request = { target, tool, args, cwd, env, folders, files: named, sentBytes: packed.length, outputs }
+  await session.write(encodeProgramRequest(request), signal)
   await sendBytes(session, packed, signal)
   return finalReply(session, (number) => (isInline ? undefined : contents[number]), signal)
 }

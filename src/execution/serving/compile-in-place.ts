@@ -8,12 +8,7 @@ import type { LocalRunner, RunChanges } from '../../contract/local-run.ts'
 import { defectiveOutput } from '../../toolchain/formats/outputs.ts'
 import type { ChildRequest } from '../calls/launcher-connection.ts'
 import { captureRun, inspected } from './captured-run.ts'
-import type { ServingComponents } from './components.ts'
-
-export type CompileInPlaceComponents = Pick<
-  ServingComponents,
-  'clock' | 'log' | 'treeFiles' | 'runInNode' | 'temporaryFolder' | 'innerCalls'
->
+import type { CommonComponents } from './components.ts'
 
 export interface InPlaceInit {
   /** A job with steps needs its slot, to give it up for them. */
@@ -27,7 +22,7 @@ export interface InPlaceInit {
  * the compile was interrupted, or cannot write to other paths.
  */
 export async function compileInPlace(
-  components: CompileInPlaceComponents,
+  components: CommonComponents,
   job: Job,
   signal: AbortSignal,
   { slot = { release: () => undefined }, listsInputs = false }: InPlaceInit = {},
@@ -57,7 +52,7 @@ export const compileGuess: typeof compileInPlace = (components, job, ...rest) =>
 
 /** Runs the command with other output paths. A result that must not be stored has no `readFrom`. */
 async function runRedirected(
-  components: CompileInPlaceComponents,
+  components: CommonComponents,
   job: Job,
   { directory, listsInputs }: { readonly directory: string; readonly listsInputs: boolean },
   changes: RunChanges,

@@ -30,11 +30,29 @@ import type { PeerRefusals } from './peer-refusals.ts'
 import type { PendingOutputs } from './pending-outputs.ts'
 import type { RunInNode } from './run-in-node.ts'
 
-/** What the steps of `serve` use of a node. */
-export interface ServingComponents {
+/** What both the tools and `serve` use of a node. */
+export interface CommonComponents {
   readonly clock: Clock
   readonly log: Logger
   readonly privacy: Privacy
+  /** Which results the cache refuses. */
+  readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
+  readonly nameOf: (peer: PeerId) => string
+  /** Slots for local compiles. */
+  readonly localSlots: Pick<Slots, 'acquire' | 'used'>
+  /** Slots for preprocessing and other short work. */
+  readonly lightSlots: Pick<Slots, 'acquire' | 'used'>
+  readonly pendingOutputs: Pick<PendingOutputs, 'begin'>
+  readonly innerCalls: InnerCalls
+  readonly runInNode: RunInNode
+  readonly temporaryFolder: string
+  /** A new path for a file that no other user can read, whatever its mode. */
+  readonly temporaryFile: (extension: string) => string
+  readonly treeFiles: Pick<SyncFiles, 'stat' | 'lstat' | 'read' | 'clocks'>
+}
+
+/** What the steps of `serve` use of a node. */
+export interface ServingComponents extends CommonComponents {
   readonly namedPaths: NamedPathsOf
   readonly reasonText: (reason: LocalReason, tool: ToolName, cause?: string) => ReasonText
 
@@ -45,8 +63,6 @@ export interface ServingComponents {
     Partial<Pick<CompileCache, 'offload' | 'has' | 'fits' | 'expectStore'>>
   readonly resultMemory?: { forJob(): OutputMemory }
   readonly checks?: ResultChecks
-  /** Which results the cache refuses. */
-  readonly cacheRules: Pick<CompileCache, 'overrule' | 'isRestricted' | 'isOverruled'>
   readonly recentManifests?: RecentManifests
   readonly idleKeys?: { add(stored: StoredCall): void } | undefined
   /** Explains cache misses. */
@@ -68,21 +84,8 @@ export interface ServingComponents {
   readonly reputation: { succeeded(peer: PeerId): void; failed(peer: PeerId): void; busy(peer: PeerId): void }
   readonly peerFailures?: Pick<PeerFailures, 'watch' | 'isKnownToFail'> | undefined
   readonly refusals?: PeerRefusals | undefined
-  readonly nameOf: (peer: PeerId) => string
   /** A worker, as the producer of what it compiles. */
   readonly producerOf: (peer: PeerId) => Producer
-
-  /** Slots for local compiles. */
-  readonly localSlots: Pick<Slots, 'acquire' | 'used'>
-  /** Slots for preprocessing and other short work. */
-  readonly lightSlots: Pick<Slots, 'acquire' | 'used'>
-  readonly pendingOutputs: Pick<PendingOutputs, 'begin'>
-  readonly innerCalls: InnerCalls
-  readonly runInNode: RunInNode
-  readonly temporaryFolder: string
-  /** A new path for a file that no other user can read, whatever its mode. */
-  readonly temporaryFile: (extension: string) => string
-  readonly treeFiles: Pick<SyncFiles, 'stat' | 'lstat' | 'read' | 'clocks'>
 }
 
 /** A call whose result has been stored without all of its second keys. */

@@ -25,8 +25,16 @@ export async function deliver(
   to: Pick<JobDestinations, 'whyPrivate'>,
   made: Result | LocalResult,
 ): Promise<Finished | Declined> {
-  if (made.kind === 'ran') return endLocalRun(job.call, made)
   const { launcher, options, times } = job.call
+  if (made.kind === 'ran') {
+    // The launcher ends as its compiler has ended, unless it has become the compiler.
+    const { place, exitCode, uncached, ending } = made
+    if (ending !== undefined) {
+      printAll(launcher, ending)
+      await launcher.exit(ending.status)
+    }
+    return { kind: 'finished', place, exitCode, uncached }
+  }
   const { result, exitCode } = made.produced
   const key = job.action.identity?.key
   const isFromSave = made.place.at === 'cache' && key !== undefined && buildObserver?.hasMade?.(key)
@@ -59,16 +67,4 @@ export async function shownMessages(
 export function withhold({ received: { place, produced } }: Withheld): Finished {
   produced.result.stored?.release()
   return { kind: 'finished', place }
-}
-
-/** Ends the launcher as its compiler has ended, unless it has become the compiler. */
-async function endLocalRun(
-  { launcher }: LauncherCall,
-  { place, exitCode, uncached, ending }: LocalResult,
-): Promise<Finished> {
-  if (ending !== undefined) {
-    printAll(launcher, ending)
-    await launcher.exit(ending.status)
-  }
-  return { kind: 'finished', place, exitCode, uncached }
 }

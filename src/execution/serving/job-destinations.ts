@@ -19,10 +19,7 @@ export interface JobDestinations {
 }
 
 /** Limits a job to what its build and its files allow, whoever planned it and whatever its policy says. */
-export function destinationsOf(
-  { privacy }: { readonly privacy: Pick<Privacy, 'destinationsOf'> },
-  job: Job,
-): JobDestinations {
+export function destinationsOf({ privacy }: { readonly privacy: Privacy }, job: Job): JobDestinations {
   const allowed = privacy.destinationsOf(job)
   if (typeof allowed === 'string') return { whyPrivate: allowed, lookup: 'local', sharing: NOT_SHARED, isPrivate: true }
   const { lookup = 'local', isPrivate = false } = job.policy.cache ?? {}

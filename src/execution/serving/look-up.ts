@@ -29,21 +29,22 @@ export async function lookUp(
   const { clock, compileLookups, privacy, recentManifests } = components
   const { call, policy, steps } = job
   const { to, among, isLookedUp } = init
+  const sought = { to, among, action }
   const { identity } = action
-  if (policy.cache === undefined || identity === undefined) return searchOf(components, { to, among, action })
+  if (policy.cache === undefined || identity === undefined) return searchOf(components, sought)
   const { key } = identity
   if (!to.isPrivate)
     privacy.noteResults([key, ...(to.alternatives ?? []).flatMap((each) => each.lookup?.key ?? [])], job)
   if (!call.options.cache) {
     if (steps.caching && recentManifests) identity.onRun?.(recentManifests)
-    return searchOf(components, { to, among, action, newResult: steps.caching && 'overrules' })
+    return searchOf(components, { ...sought, newResult: steps.caching && 'overrules' })
   }
 
   // A miss costs several round trips, during which the build's core is idle. So where one is likely, nobody waits for it.
   const where = to.lookup === 'exclusive' && policy.cache.isUnshared && compileLookups.expectsMiss ? 'here' : 'mesh'
   let lease: Lease | undefined
   const spares = (replica: PeerId) => {
-    lease = leaseAtReplica(components, job, { to, among, action }, replica)
+    lease = leaseAtReplica(components, job, sought, replica)
     return lease !== undefined
   }
   const mayStore = steps.caching !== undefined && policy.cache.store !== 'never'
@@ -62,8 +63,8 @@ export async function lookUp(
   }
   if (found.kind === 'hit') {
     const hit = noteHit(components, job, identity, found)
-    if (found.endClaim !== undefined) storeUnderFirstKey(components, job, { to, action }, hit, found.endClaim)
-    return searchOf(components, { to, among, action, key, hit })
+    if (found.endClaim !== undefined) storeUnderFirstKey(components, job, sought, hit, found.endClaim)
+    return searchOf(components, { ...sought, key, hit })
   }
 
   if (where === 'here' && !isLookedUp) void askMeanwhile(components, job, init, identity, signal)
@@ -73,17 +74,9 @@ export async function lookUp(
   const asksReplica = to.lookup === 'exclusive' && identity.isKnownToWorkers
   const command = asksReplica ? ({ ...action.command, cache: lease ? 'find' : 'keep' } as const) : action.command
   const newResult = mayStore ? 'stored' : undefined
-  const missed = {
-    to,
-    among,
-    action: { ...action, command },
-    key,
-    isMiss: true,
-    explanation,
-    newResult,
-    lease,
-  } as const
-  return searchOf(components, missed, releasedOnSuspension(call.launcher, found.end))
+  const missed = { to, among, key, isMiss: true, explanation, newResult, lease } as const
+  const endClaim = releasedOnSuspension(call.launcher, found.end)
+  return searchOf(components, { ...missed, action: { ...action, command } }, endClaim)
 }
 
 function searchOf(
@@ -147,9 +140,8 @@ async function askMeanwhile(
   signal: AbortSignal,
 ): Promise<void> {
   if (!to.sharing.replicas || !components.compileLookups.asksInBackground(job.call.options.build)) return
-  const asking = findResult(components, job, { ...to, sharing: WITH_REPLICAS }, identity, signal, {
-    isBackground: true,
-  })
+  const replicas = { ...to, sharing: WITH_REPLICAS }
+  const asking = findResult(components, job, replicas, identity, signal, { isBackground: true })
   const found = await asking.catch(() => undefined) // A lookup fails only if the job is cancelled.
   if (found?.kind !== 'hit') return
   found.result.stored?.release()

@@ -5,13 +5,10 @@ import { OUTPUT_MAX_BYTES } from '../../base/limits/limits.ts'
 import { baseName, inFolder, STDOUT_NAME } from '../../base/paths/file-name.ts'
 import type { OutputMemory, Writing } from '../../contract/action.ts'
 
-interface Writer {
-  shared: boolean
-}
-
 interface PendingOutput {
   readonly folder: string
-  readonly writer: Writer
+  /** The outputs of one call have the same object. */
+  readonly writer: { shared: boolean }
 }
 
 export interface PendingOutputsComponents {
@@ -24,26 +21,24 @@ export interface PendingOutputsComponents {
  * Tracks which files the running calls write. Parallel builds sometimes make one object twice, with different options.
  */
 export class PendingOutputs {
-  readonly #files: Pick<SyncFiles, 'stat'>
-  readonly #reports: PendingOutputsComponents['reports']
+  readonly #components: PendingOutputsComponents
   /** By lower-case base name, because a directory can have several paths and a file system may ignore case. */
   readonly #outputs = new Map<string, Set<PendingOutput>>()
 
-  constructor({ files, reports }: PendingOutputsComponents) {
-    this.#files = files
-    this.#reports = reports
+  constructor(components: PendingOutputsComponents) {
+    this.#components = components
   }
 
   begin(cwd: string, outputs: Iterable<string>): Writing {
-    this.#reports?.catchUp() // A hit that has ended must not count as simultaneous.
-    const writer: Writer = { shared: false }
+    this.#components.reports?.catchUp() // A hit that has ended must not count as simultaneous.
+    const writer = { shared: false }
     const files = [...outputs].filter((output) => output !== STDOUT_NAME)
     const paths = new Set(files.map((output) => resolve(cwd, output)))
     const leave = [...paths].map((path) => this.#enter(path, writer))
     return {
       unlessShared: (read) => {
         const outputs = writer.shared ? undefined : read()
-        this.#reports?.catchUp()
+        this.#components.reports?.catchUp()
         return writer.shared ? undefined : outputs
       },
       end: () => {
@@ -52,7 +47,7 @@ export class PendingOutputs {
     }
   }
 
-  #enter(path: string, writer: Writer): () => void {
+  #enter(path: string, writer: PendingOutput['writer']): () => void {
     const name = baseName(path).toLowerCase()
     const output = { folder: dirname(path), writer }
     const outputs = this.#outputs.get(name) ?? new Set()
@@ -69,11 +64,12 @@ export class PendingOutputs {
 
   #isSameFolder(one: string, other: string): boolean {
     if (one === other) return true
-    const [a, b] = [this.#files.stat(one), this.#files.stat(other)]
+    const [a, b] = [one, other].map((folder) => this.#components.files.stat(folder))
     return typeof a === 'object' && typeof b === 'object' && a.dev === b.dev && a.ino === b.ino
   }
 }
 
+type Reserving = Omit<OutputMemory, 'release'>
 type Found = ReturnType<SyncFiles['stat']>
 
 /**
@@ -112,10 +108,7 @@ export function watchOutputs(
 
 /** Waits for the memory to read a finished call's outputs. False if they are too large, or have changed meanwhile. */
 export async function reserveForOutputs(
-  {
-    files,
-    memory,
-  }: { readonly files: Pick<SyncFiles, 'stat'>; readonly memory: Omit<OutputMemory, 'release'> | undefined },
+  { files, memory }: { readonly files: Pick<SyncFiles, 'stat'>; readonly memory: Reserving | undefined },
   cwd: string,
   outputs: readonly string[],
   signal: AbortSignal,
@@ -137,11 +130,9 @@ interface CallTimes {
   readonly isNew: ((file: FileStat) => boolean) | undefined
 }
 
-function fateOf(
-  before: Found,
-  after: Found,
-  { wallTime, lagMs, isNew }: CallTimes,
-): 'written' | 'untouched' | 'unclear' {
+type Fate = 'written' | 'untouched' | 'unclear'
+
+function fateOf(before: Found, after: Found, { wallTime, lagMs, isNew }: CallTimes): Fate {
   if (before === undefined && after === undefined) return 'untouched'
   // A cached result could not delete a file as the call did.
   if (typeof after !== 'object' || after.kind !== 'file' || before === 'blocked') return 'unclear'

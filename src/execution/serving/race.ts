@@ -124,7 +124,8 @@ class Race<T> {
     let hasWon = false
     const win = () => {
       hasWon = true
-      this.#callOff(own)
+      this.#over.abort(CANCELLED)
+      for (const other of this.#running.keys()) if (other !== own) other.abort(CANCELLED)
     }
     const onAbort = () => own.abort(this.#signal.reason)
     this.#signal.addEventListener('abort', onAbort, { once: true })
@@ -141,10 +142,5 @@ class Race<T> {
       this.#signal.removeEventListener('abort', onAbort)
       this.#running.delete(own)
     }
-  }
-
-  #callOff(winner: AbortController): void {
-    this.#over.abort(CANCELLED)
-    for (const other of this.#running.keys()) if (other !== winner) other.abort(CANCELLED)
   }
 }

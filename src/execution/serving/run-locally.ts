@@ -1,9 +1,18 @@
-import { announcedReason, type LocalReason, type ReasonText, withCause } from '../../action/local-reason.ts'
+import { announcedReason, type LocalReason, withCause } from '../../action/local-reason.ts'
 import { loaded } from '../../base/data/content.ts'
 import { EXIT_NO_FALLBACK } from '../../base/launcher/launcher-constants.ts'
+import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
 import { toolOf } from '../../base/programs/tool-names.ts'
 import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
-import type { Declined, Finished, Job, LocalResult, ToolSteps, Writing } from '../../contract/action.ts'
+import type {
+  Declined,
+  DiagnosticsReader,
+  Finished,
+  Job,
+  LocalResult,
+  ToolSteps,
+  Writing,
+} from '../../contract/action.ts'
 import type { LocalEnd, LocalRunner, RunChanges } from '../../contract/local-run.ts'
 import type { CallJob } from '../../contract/tool.ts'
 import type { LauncherCall } from '../calls/call.ts'
@@ -14,7 +23,6 @@ import type { ServingComponents } from './components.ts'
 import type { OpenSteps } from './inner-calls.ts'
 import type { JobDestinations } from './job-destinations.ts'
 import type { Search } from './search.ts'
-import { Transcript } from './transcript.ts'
 
 type Why = Pick<Declined, 'reason' | 'cause' | 'answer' | 'from' | 'alternative'>
 
@@ -40,14 +48,9 @@ export async function runLocally(
   }
   const run = localRunOf(job, search.to, why)
   const hasSucceeded = components.peerFailures?.watch(job, why)
-  const end = await runThroughLauncher(
-    components,
-    call,
-    captures
-      ? { ...run, outputs: action.localOutputs ?? action.command.outputs, capture, caching: steps.caching }
-      : run,
-    signal,
-  )
+  const outputs = action.localOutputs ?? action.command.outputs
+  const capturing = captures && { outputs, capture, caching: steps.caching }
+  const end = await runThroughLauncher(components, call, { ...run, ...capturing }, signal)
   const exitCode = hasSucceeded?.() ? (end.exitCode ?? 0) : end.exitCode
   const uncached = isWanted && !captures ? ({ reason: canCapture ? 'also-links' : 'terminal' } as const) : end.uncached
   return { kind: 'ran', place: end.place, exitCode, uncached, produced: captured?.produced, ending: captured?.ending }
@@ -60,9 +63,8 @@ export function runUncaptured(
   to: JobDestinations,
   why: Why,
   signal: AbortSignal,
-  call = job.call,
 ): Promise<Finished> {
-  return runThroughLauncher(components, call, localRunOf(job, to, why), signal)
+  return runThroughLauncher(components, job.call, localRunOf(job, to, why), signal)
 }
 
 /** A reason that the tool gave comes first, and then privacy. */
@@ -105,7 +107,9 @@ async function runInSlot(
   const finished = { kind: 'finished', place: { at: 'local', reason, ...(cause && { cause }) } } as const
   const text = reasonText(reason, toolOf(call.hello.compiler), cause)
   if (!options.fallback && !text.isExpected) {
-    await refuseFallback(launcher, reason, text, cause)
+    launcher.print('stderr', `hgbuild: error: not compiled in the mesh: ${withCause(text.why, cause)} (${reason})\n`)
+    launcher.print('stderr', '  hint: without --no-fallback it would have been compiled locally\n')
+    await launcher.exit(EXIT_NO_FALLBACK)
     return finished
   }
   const begun = clock.now()
@@ -136,18 +140,6 @@ async function runInSlot(
     times.localMs = clock.now() - begun
     if (steps.areAccepted) await steps.close()
   }
-}
-
-/** Fails a call because `--no-fallback` forbids a local compile. */
-export async function refuseFallback(
-  launcher: LauncherConnection,
-  reason: LocalReason,
-  { why }: ReasonText,
-  cause?: string,
-): Promise<void> {
-  launcher.print('stderr', `hgbuild: error: not compiled in the mesh: ${withCause(why, cause)} (${reason})\n`)
-  launcher.print('stderr', '  hint: without --no-fallback it would have been compiled locally\n')
-  await launcher.exit(EXIT_NO_FALLBACK)
 }
 
 interface OpenRun {
@@ -208,3 +200,36 @@ async function runCaptured(
 const NOTHING = new Uint8Array()
 const PRINTS_MUCH: Uncached = { reason: 'prints-much' }
 const OUTPUTS_UNCLEAR: Uncached = { reason: 'outputs-unclear' }
+
+type Stream = 'stdout' | 'stderr'
+
+/** The output of a command that may not run again, in the order in which it arrived. Past a limit, it is shown at once. */
+class Transcript {
+  readonly #launcher: LauncherConnection
+  readonly #parts: { readonly stream: Stream; readonly chunks: Uint8Array[] }[] = []
+  #bytes = 0
+
+  constructor(launcher: LauncherConnection) {
+    this.#launcher = launcher
+  }
+
+  readonly add = (stream: Stream, bytes: Uint8Array): void => {
+    const launcher = this.#launcher
+    const last = this.#parts.at(-1)
+    if (last?.stream === stream) last.chunks.push(bytes)
+    else this.#parts.push({ stream, chunks: [bytes] })
+    this.#bytes += bytes.length
+    if (this.#bytes <= PRINTED_MAX_BYTES) return
+    for (const part of this.#parts.splice(0)) for (const chunk of part.chunks) launcher.print(part.stream, chunk)
+    const { compiler, calledAs = compiler, args } = launcher.hello
+    launcher.flush?.([calledAs, ...args])
+  }
+
+  /** Prints what has not been shown. Diagnostics that cannot be adapted to the terminal stay as they are. */
+  async print({ showOwn }: Pick<DiagnosticsReader, 'showOwn'>): Promise<void> {
+    for (const { stream, chunks } of this.#parts.splice(0)) {
+      const bytes = Buffer.concat(chunks)
+      this.#launcher.print(stream, stream === 'stderr' ? ((await showOwn(bytes)) ?? bytes) : bytes)
+    }
+  }
+}

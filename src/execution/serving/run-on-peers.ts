@@ -1,5 +1,4 @@
-import type { LocalReason } from '../../action/local-reason.ts'
-import { INSTALLED_SOURCE, LOCAL_CAUSES } from '../../action/local-reason.ts'
+import { INSTALLED_SOURCE, LOCAL_CAUSES, type LocalReason } from '../../action/local-reason.ts'
 import { pause } from '../../base/async/repeat.ts'
 import { untilAborted } from '../../base/async/until-aborted.ts'
 import { lazy } from '../../base/collections/memoize.ts'
@@ -54,12 +53,8 @@ async function tryPeers(
   const { call, policy } = job
   const tried = new Set<PeerId>()
   const failures = new Map<PeerId, PeerFault>()
-  const declined = (reason: LocalReason, cause = likelyCause(reason, job.action)): Declined => ({
-    kind: 'declined',
-    reason,
-    failures,
-    ...(cause && { cause }),
-  })
+  const declined = (reason: LocalReason, cause = likelyCause(reason, job.action)) =>
+    ({ kind: 'declined', reason, failures, ...(cause && { cause }) }) as const
   /** Peers that have answered are not reported as lost. */
   const unanswered = () => declined(policy.where === 'any' ? reasonOf([...failures.values()]) : 'peers-lost')
   /** A job that may not run locally waits while its peers are busy. */

@@ -123,12 +123,9 @@ function afterError(
   const reason = error instanceof RemoteError ? error.reason : undefined
   if (reason?.code === 'REMOTE_INPUT_CHANGED') return { kind: 'declined', reason: 'inputs-changed' }
   const refusal = reason?.code === 'REMOTE_REFUSED' ? reason.refusal : undefined
-  if (
-    refusal === 'too-large' ||
-    (error instanceof CompileCodecError && error.reason.code === 'COMPILE_HEADER_TOO_LONG')
-  ) {
+  const isTooLong = error instanceof CompileCodecError && error.reason.code === 'COMPILE_HEADER_TOO_LONG'
+  if (refusal === 'too-large' || isTooLong)
     return { ...lost(peer, { code: 'too-large' }), reason: 'input-too-large', next: undefined } // Every peer has the same limits.
-  }
   if (refusal === 'inexact' || refusal === 'arguments-refused') components.refusals?.note(peer, action)
   if (refusal === 'inexact') return { ...lost(peer, { code: refusal }), reason: 'peers-unable', next: undefined }
   if (refusal === 'busy') {

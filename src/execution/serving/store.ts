@@ -7,15 +7,7 @@ import { manifestResult } from '../../cache/manifests.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import { withDiagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
-import type {
-  ActionIdentity,
-  Alternative,
-  Finished,
-  Job,
-  LocalResult,
-  Produced,
-  Result,
-} from '../../contract/action.ts'
+import type { ActionIdentity, Finished, Job, LocalResult, Produced, Result } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { JobPlace } from '../calls/job-log.ts'
 import type { ServingComponents } from './components.ts'
@@ -47,14 +39,11 @@ export async function checkResult(
   const ended = momentOf(clock)
   if (search.newResult === 'overrules') {
     if (produced.readFrom === undefined || (await caching.objection(produced, ended))) return { result }
-    overrule(components, job, search, produced.exitCode === 0 ? produced : undefined) // Before the build can look again.
-    const replacing =
-      produced.exitCode === 0 ? { ...produced, result: { ...produced.result, replaces: true } } : produced
-    return {
-      result,
-      hasOverruled: true,
-      storable: job.call.options.recache && canStore(search, produced) ? replacing : undefined,
-    }
+    const fresh = produced.exitCode === 0 ? produced : undefined
+    overrule(components, job, search, fresh) // Before the build can look again.
+    const replacing = fresh ? { ...fresh, result: { ...fresh.result, replaces: true } } : produced
+    const storable = job.call.options.recache && canStore(search, produced) ? replacing : undefined
+    return { result, hasOverruled: true, storable }
   }
   if (produced.identity?.step) previousActions.remember(produced.identity.step, produced.identity.description)
   if (produced.readFrom === undefined) return { result, uncached: { reason: 'inexact' } }
@@ -169,9 +158,8 @@ function overrule(
   fresh: Produced | undefined,
 ): void {
   const sharing = call.options.recache && steps.caching?.store === undefined ? to.sharing : NOT_SHARED
-  const resultOf = (maker?: Alternative) =>
-    maker?.toolchain === fresh?.alternative?.toolchain ? fresh?.result : undefined
+  const resultOf = (toolchain?: string) => (toolchain === fresh?.alternative?.toolchain ? fresh?.result : undefined)
   for (const own of [identity, identity?.inDirectory?.()]) if (own) cacheRules.overrule(own.key, resultOf(), sharing)
   for (const each of to.alternatives ?? [])
-    if (each.lookup) cacheRules.overrule(each.lookup.key, resultOf(each), sharing)
+    if (each.lookup) cacheRules.overrule(each.lookup.key, resultOf(each.toolchain), sharing)
 }

@@ -1,19 +1,12 @@
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { Job } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { Dispatcher } from '../../scheduler/placing/dispatcher.ts'
-import type { ServingComponents } from '../serving/components.ts'
 import type { JobDestinations } from '../serving/job-destinations.ts'
 import { actionFor, placementOf } from '../serving/placement.ts'
 import { overdueMs } from '../serving/race.ts'
 import { sendToPeer } from '../serving/send-to-peer.ts'
+import type { CheckComponents } from './components.ts'
 import type { Suspect } from './wrong-results.ts'
-
-export type IdlePeersComponents = ServingComponents & {
-  readonly dispatcher: Pick<Dispatcher, 'peers'>
-  /** Whether a peer has this node's version and platform. */
-  readonly isAlike: (peer: PeerId) => boolean
-}
 
 /** What a peer made of a repeated compile. */
 export interface Repeated {
@@ -28,7 +21,7 @@ export interface Repeated {
  * that the job itself may go to. Undefined if there is none.
  */
 export async function repeatOnPeer(
-  components: IdlePeersComponents,
+  components: CheckComponents,
   job: Job,
   to: JobDestinations,
   isWanted: (peer: PeerId) => boolean,

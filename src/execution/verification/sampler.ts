@@ -1,20 +1,14 @@
 import { pause } from '../../base/async/repeat.ts'
 import { messageOf } from '../../base/errors.ts'
 import { withLargeDigests } from '../../cache/large-outputs.ts'
-import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import type { Job, Result } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { hasOtherView } from '../calls/call.ts'
-import { CHECK_OVERHEAD_MS, type CheckComponents, checkSample } from './check-sample.ts'
-import { outputsDigest } from './outputs-digest.ts'
+import { CHECK_OVERHEAD_MS, checkSample } from './check-sample.ts'
+import type { CheckComponents } from './components.ts'
 import { type Sample, Samples } from './samples.ts'
 import { BALANCE_MAX_MS } from './sampling-ledger.ts'
-
-export type SamplerComponents = CheckComponents & {
-  readonly self: PeerId
-  readonly quiet: Pick<QuietTimes, 'isQuiet'>
-  readonly distrusted: { has(peer: PeerId): boolean }
-}
+import { outputsDigest } from './wrong-results.ts'
 
 /** Checks begin when no compiler has been called at two looks this far apart, so not between the steps of a build. */
 const REST_MS = 3_000
@@ -26,7 +20,7 @@ const BUILD_BEGAN = new Error('a build needs the mesh')
 
 /** Keeps samples of remote compiles, and checks them one at a time while no local build runs, as far as the budget goes. */
 export class Sampler {
-  readonly #components: SamplerComponents
+  readonly #components: CheckComponents
   readonly #samples = new Samples()
   readonly #stopping = new AbortController()
   /** The worker whose check the budget is being saved for. */
@@ -34,7 +28,7 @@ export class Sampler {
   #check: AbortController | undefined
   #loop: Promise<void> | undefined
 
-  constructor(components: SamplerComponents) {
+  constructor(components: CheckComponents) {
     this.#components = components
   }
 

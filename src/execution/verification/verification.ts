@@ -4,18 +4,17 @@ import { decodeAs } from '../../protocols/cbor.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { Provenance } from '../../scheduler/peers/provenance.ts'
 import type { ResultChecks } from '../serving/components.ts'
-import { Sampler, type SamplerComponents } from './sampler.ts'
+import type { CheckComponents } from './components.ts'
+import { Sampler } from './sampler.ts'
 import { isSavedLedger, SamplingLedger, type SamplingTotals } from './sampling-ledger.ts'
 import { VerifiedBuilds } from './verified-builds.ts'
 import { correct, verify } from './verify.ts'
-import { WrongResults, type WrongResultsComponents } from './wrong-results.ts'
 
-export type VerificationComponents = Omit<SamplerComponents, 'ledger' | 'wrongResults' | 'distrusted'> &
-  Pick<WrongResultsComponents, 'cache'> & {
-    readonly provenance: Pick<Provenance, 'distrusted' | 'names' | 'notices' | 'standingAccusations'>
-    /** Where the ledger is kept. */
-    readonly file: StateFile
-  }
+export interface VerificationComponents extends Omit<CheckComponents, 'ledger' | 'verified' | 'distrusted'> {
+  readonly provenance: Pick<Provenance, 'distrusted' | 'names' | 'notices' | 'standingAccusations'>
+  /** Where the ledger is kept. */
+  readonly file: StateFile
+}
 
 /** The checks, and what they have found. */
 export interface Verification extends ResultChecks {
@@ -34,9 +33,8 @@ export function createVerification(parts: VerificationComponents, init: { readon
   const saved = new SavedState(parts, () => encode(ledger.saved()))
   const ledger: SamplingLedger = new SamplingLedger(decodeAs(isSavedLedger, parts.file.read()), () => saved.changed())
   ledger.forgetWhere((worker) => provenance.names.get(worker) === undefined)
-  const wrongResults = new WrongResults({ ...parts, distrusted, ledger })
   const verified = new VerifiedBuilds()
-  const components = { ...parts, distrusted, ledger, wrongResults, verified }
+  const components = { ...parts, distrusted, ledger, verified }
   const sampler = init.sampling ? new Sampler(components) : undefined
 
   // Another node's accusation is hearsay: it may be wrong itself, or lie.

@@ -33,12 +33,8 @@ export class VerifiedBuilds {
   }
 
   add(build: string, verdict: 'same' | 'incomparable' | Difference): void {
-    const verified = getOrInsert(this.#builds, build, () => ({
-      same: 0,
-      incomparable: 0,
-      different: 0,
-      differences: [],
-    }))
+    const create = (): Verified => ({ same: 0, incomparable: 0, different: 0, differences: [] })
+    const verified = getOrInsert(this.#builds, build, create)
     verified[typeof verdict === 'string' ? verdict : 'different'] += 1
     if (typeof verdict !== 'string' && verified.differences.length < DIFFERENCES_LISTED_MAX)
       verified.differences.push(verdict)

@@ -5,28 +5,18 @@ import type { Comparison, Finished, Produced, Result } from '../../contract/acti
 import type { CallJob } from '../../contract/tool.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { slotFor } from '../calls/suspension.ts'
-import type { ToolComponents } from '../planning/components.ts'
 import { captureRun } from '../serving/captured-run.ts'
 import type { Withheld } from '../serving/components.ts'
 import { shownMessages } from '../serving/deliver.ts'
 import type { JobDestinations } from '../serving/job-destinations.ts'
 import { runUncaptured } from '../serving/run-locally.ts'
-import { type IdlePeersComponents, repeatOnPeer } from './idle-peers.ts'
-import { outputsDigest } from './outputs-digest.ts'
-import type { SamplingLedger } from './sampling-ledger.ts'
-import type { VerifiedBuilds } from './verified-builds.ts'
-import type { WrongResults } from './wrong-results.ts'
-
-export type VerifyingComponents = IdlePeersComponents &
-  Pick<ToolComponents, 'temporaryFile'> & {
-    readonly verified: VerifiedBuilds
-    readonly wrongResults: WrongResults
-    readonly ledger: Pick<SamplingLedger, 'suspect'>
-  }
+import type { CheckComponents } from './components.ts'
+import { repeatOnPeer } from './idle-peers.ts'
+import { accuse, outputsDigest, replaceResult } from './wrong-results.ts'
 
 /** `hgbuild --verify`: withholds a result from a peer or the cache unless the local compiler gives the same outputs. */
 export async function verify(
-  components: VerifyingComponents,
+  components: CheckComponents,
   job: CallJob,
   received: Result,
 ): Promise<Withheld | undefined> {
@@ -50,7 +40,7 @@ export async function verify(
 
 /** Acts on a withheld result. The call then runs locally, so that the build gets the local compiler's files, messages and exit code. */
 export async function correct(
-  components: VerifyingComponents,
+  components: CheckComponents,
   job: CallJob,
   to: JobDestinations,
   { received, right }: Withheld,
@@ -64,12 +54,12 @@ export async function correct(
   if (right === undefined || mayDiffer) components.verified.add(call.options.build ?? '', 'incomparable')
   else await onDifference(components, job, to, { received, right }, finished, signal)
   const options = { ...call.options, fallback: true, announces: false }
-  await runUncaptured(components, job, to, { reason: 'remote-failed' }, signal, { ...call, options })
+  await runUncaptured(components, { ...job, call: { ...call, options } }, to, { reason: 'remote-failed' }, signal)
 }
 
 /** Has the launcher compile, without ending it. Undefined if that fails. */
 async function compileSilently(
-  components: VerifyingComponents,
+  components: CheckComponents,
   job: CallJob,
   { links, redirectedTo, learnsInputs }: Comparison,
 ): Promise<Produced | undefined> {
@@ -79,11 +69,8 @@ async function compileSilently(
   // A call that links leaves no object behind.
   const redirected = links ? redirectedTo?.(temporaryFile('')) : undefined
   for (const path of redirected?.paths ?? []) launcher.temporary(path)
-  const argv = [
-    compiler,
-    ...(learnsInputs ? [] : (job.steps.reader.ownFormat?.args ?? [])),
-    ...(redirected?.args ?? args),
-  ]
+  const formatArgs = learnsInputs ? [] : (job.steps.reader.ownFormat?.args ?? [])
+  const argv = [compiler, ...formatArgs, ...(redirected?.args ?? args)]
   const slot = await slotFor(launcher, localSlots)
   const writing = pendingOutputs.begin(cwd, redirected?.paths ?? job.action.localOutputs ?? job.action.command.outputs)
   try {
@@ -98,14 +85,14 @@ async function compileSilently(
 }
 
 async function onDifference(
-  components: VerifyingComponents,
+  components: CheckComponents,
   job: CallJob,
   to: JobDestinations,
   withheld: Required<Withheld>,
   { place, lookup, stored }: Finished,
   signal: AbortSignal,
 ): Promise<void> {
-  const { verified, wrongResults, ledger } = components
+  const { verified, ledger } = components
   const { action, call } = job
   const { comparison } = job.steps
   const received = withheld.received.produced.result
@@ -124,16 +111,12 @@ async function onDifference(
       return !!comparison && !!again && outputsDigest(comparison, again) !== outputsDigest(comparison, received)
     }
     const worker = { id: place.peer, name: place.name }
-    await wrongResults.accuse({
-      worker,
-      isAlike: components.isAlike(place.peer),
-      source: action.size.source,
-      contradictsItself,
-    })
+    const isAlike = components.isAlike(place.peer)
+    await accuse(components, { worker, isAlike, source: action.size.source, contradictsItself })
   } else if (producer !== undefined) {
     // A cached result names its producer on another node's word, and may have been made in another directory.
     ledger.suspect(producer.id as PeerId)
   }
   const key = lookup?.key ?? action.identity?.key
-  if (key !== undefined) await wrongResults.replace(job, to, key, withheld.right)
+  if (key !== undefined) await replaceResult(components, job, to, key, withheld.right)
 }

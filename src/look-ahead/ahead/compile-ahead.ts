@@ -1,8 +1,9 @@
 import { messageOf } from '../../base/errors.ts'
 import type { ActionKey } from '../../cache/digest.ts'
-import type { Declined, Result } from '../../contract/action.ts'
+import type { Declined, Job, Result } from '../../contract/action.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
 import type { PlanningComponents } from '../../execution/planning/components.ts'
+import { compileInPlace } from '../../execution/serving/compile-in-place.ts'
 import { destinationsOf } from '../../execution/serving/job-destinations.ts'
 import { lookUp } from '../../execution/serving/look-up.ts'
 import { overdueMs } from '../../execution/serving/race.ts'
@@ -11,8 +12,8 @@ import type { Search } from '../../execution/serving/search.ts'
 import { awaitAnswer, sendToPeer } from '../../execution/serving/send-to-peer.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { DispatchJob, Lease } from '../../scheduler/placing/dispatcher.ts'
+import type { LentSlots } from '../../worker/lent-slots.ts'
 import { EarlyCompile, type EarlyCompileComponents, type GuessedJob, planGuess } from '../speculation/early-compile.ts'
-import { compileOnOwnCore, type OwnCore } from './on-own-core.ts'
 import type { PastCompile } from './past-compile.ts'
 
 /** What became of a compile that nobody asked for. `costMs` is the CPU time that its compiler reported. */
@@ -174,4 +175,30 @@ async function verdictOn(
   { reason, answer, alternative }: Declined,
 ): Promise<{ readonly exitCode: number | undefined; readonly stderr: Uint8Array } | undefined> {
   return reason !== 'preprocess-failed' && alternative === undefined ? answer : ahead?.checkSyntax()
+}
+
+export interface OwnCore {
+  readonly self: PeerId
+  readonly slots: Pick<LentSlots, 'lend'>
+}
+
+/**
+ * Compiles ahead on this machine where no sandbox takes input trees. The compiler reads the user's files, and writes to a
+ * temporary directory. Preprocessed source would not do, because it changes clang's debug information.
+ */
+async function compileOnOwnCore(
+  components: CompileAheadComponents,
+  job: Job,
+  { self, slots }: OwnCore,
+  signal: AbortSignal,
+): Promise<Result | Declined> {
+  const busy: Declined = { kind: 'declined', reason: 'peers-lost', failures: new Map([[self, { code: 'busy' }]]) }
+  const slot = await slots.lend(self, signal).catch(() => signal.throwIfAborted())
+  if (slot === undefined) return busy
+  const produced = await compileInPlace(components, job, AbortSignal.any([signal, slot.recalled])).finally(() =>
+    slot.release(),
+  )
+  signal.throwIfAborted()
+  if (produced === undefined) return slot.recalled.aborted ? busy : { kind: 'declined', reason: 'internal' }
+  return { kind: 'result', place: { at: 'local', reason: 'peers-busy' }, produced }
 }
