@@ -43,10 +43,9 @@ import type { AnswersComponents } from './answers.ts'
 import { batteryWatch } from './machine/battery.ts'
 import { type AheadParts, startAhead, startSourceRecords, startSpeculator, withOwnWorker } from './make-ahead.ts'
 import { makeRepeats } from './make-repeats.ts'
-import { startVerification, verificationAnswers } from './make-verification.ts'
+import { peerAnswers, startVerification, verificationAnswers } from './make-verification.ts'
 import type { Answers, NodeBasics } from './node-basics.ts'
 import type { NodeParts } from './node-parts.ts'
-import { peerAnswers } from './peer-answers.ts'
 
 export interface AgentParts extends NodeParts {
   /** The peers that run on other machines. */

@@ -41,9 +41,7 @@ export function nodeSafety(
   const supplied = location?.isAutomatic === false ? undefined : meshKeyFile(stateDirectory)
   const misnamedKey = supplied === undefined ? undefined : misnamedWatch(supplied)
   return () => {
-    if (distrusted.isUnreadable) {
-      return SAFETY_ADVICE['block-list'](blockList)
-    }
+    if (distrusted.isUnreadable) return SAFETY_ADVICE['block-list'](blockList)
     if (location && isReplaced?.()) return SAFETY_ADVICE['changed-key'](location.file)
     if (supplied !== undefined && isPresent(supplied)) return SAFETY_ADVICE['new-key']
     const misnamed = misnamedKey?.()

@@ -2,7 +2,7 @@ import { fields, text } from '../base/data/shape.ts'
 import type { OwnInventories } from '../shipping/own-inventories.ts'
 import type { ShippedToolchain } from '../shipping/shipped-toolchain.ts'
 import type { ShippedToolchains } from '../shipping/shipped-toolchains.ts'
-import { combinedBytes } from '../shipping/stored-sizes.ts'
+import { combinedBytes, receivedPercent } from '../shipping/stored-sizes.ts'
 import type { Gap } from '../shipping/toolchain-gaps.ts'
 import {
   installedStatus,
@@ -12,8 +12,8 @@ import {
   type ToolchainGap,
   type ToolchainListing,
 } from '../status/toolchain-listing.ts'
+import { ToolchainStore } from '../toolchain/shipping/toolchain-store.ts'
 import type { AnyToolchain } from '../toolchain/toolchain.ts'
-import { listStored, removeStored } from './stored-toolchains.ts'
 
 export interface ToolchainAnswersComponents {
   readonly stateDirectory: string
@@ -77,4 +77,26 @@ function statusOf(shipped: ShippedToolchains, toolchain: ShippedToolchain): Ship
 function gapStatus({ peer, compiler, state }: Gap): ToolchainGap {
   const percent = state === 'fetching' ? (peer.fetchedPercent ?? null) : null
   return { peer: peer.name, slots: peer.slots, compiler: compiler.version, state, percent }
+}
+
+// The shipped toolchains in a state directory that no node is using: none is running, or it fetches none.
+
+export async function listStored(stateDirectory: string): Promise<Pick<ToolchainListing, 'shipped' | 'bytes'>> {
+  const store = new ToolchainStore(stateDirectory)
+  const stored = await store.load()
+  return {
+    shipped: stored.map((each) => storedStatus(each, receivedPercent(store, each.inventory))),
+    bytes: combinedBytes(stored.map(({ inventory }) => inventory)),
+  }
+}
+
+/** Resolves to the toolchains that were removed. */
+export async function removeStored(stateDirectory: string, name: string): Promise<readonly ShippedStatus[]> {
+  const store = new ToolchainStore(stateDirectory)
+  const stored = await store.load()
+  const named = stored.filter(({ inventory }) => namesToolchain(name, inventory.id))
+  const removed = named.map((each) => storedStatus(each, receivedPercent(store, each.inventory)))
+  for (const { inventory } of named) await store.forget(inventory)
+  await store.sweep(() => stored.filter((each) => !named.includes(each)).map(({ inventory }) => inventory))
+  return removed
 }

@@ -3,7 +3,6 @@ import { pause } from '../../base/async/repeat.ts'
 import { parseJson } from '../../base/data/json.ts'
 import { printable, printableLines } from '../../base/data/printable.ts'
 import { fields, number, text } from '../../base/data/shape.ts'
-import { LOG_LEVELS } from '../../node/log-levels.ts'
 import { wholeNumber } from '../../node/settings/setting-kinds.ts'
 import { dayOf } from '../../status/history/day-counts.ts'
 import type { Command } from '../command.ts'
@@ -70,7 +69,7 @@ export function shownLine(line: string, paint: Paint = PLAIN): string {
   return `${paint.muted(at)} ${emphasis(name.padEnd(5))} ${printable(msg)}${paint.muted(details.join(''))}`
 }
 
-const isLogLine = fields({ time: number, level: number, msg: text })
+export const isLogLine = fields({ time: number, level: number, msg: text })
 
 function linesOf(bytes: Buffer): readonly string[] {
   return bytes
@@ -94,3 +93,13 @@ async function readFrom(path: string, start: number, end: number): Promise<Buffe
     await handle.close()
   }
 }
+
+/** The names of pino's log levels, by the numbers used in the file. Reading a log does not need pino itself. */
+export const LOG_LEVELS: ReadonlyMap<number, string> = new Map([
+  [10, 'trace'],
+  [20, 'debug'],
+  [30, 'info'],
+  [40, 'warn'],
+  [50, 'error'],
+  [60, 'fatal'],
+])

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { printable } from '../../base/data/printable.ts'
 import { newerDirectoryFormat, refuseNewerFormat } from '../../node/settings/stored-formats.ts'
-import { listStored, removeStored } from '../../node/stored-toolchains.ts'
+import { listStored, removeStored } from '../../node/toolchain-answers.ts'
 import {
   type InstalledStatus,
   installedStatus,

@@ -1,14 +1,12 @@
 import { availableParallelism, homedir, release, totalmem } from 'node:os'
 import { parseJson } from '../../base/data/json.ts'
 import { printable } from '../../base/data/printable.ts'
-import { fields, number, text } from '../../base/data/shape.ts'
 import { messageOf } from '../../base/errors.ts'
 import { allHomes } from '../../base/system/user-home.ts'
-import { LOG_LEVELS } from '../../node/log-levels.ts'
 import { SETTINGS, type SettingName, type Settings } from '../../node/settings/settings-table.ts'
 import { isNodeStatus, isWorkerList, type WorkerStatus } from '../../status/snapshot.ts'
 import type { Context } from '../command.ts'
-import { lastLogLines } from '../commands/node-logs.ts'
+import { isLogLine, LOG_LEVELS, lastLogLines } from '../commands/node-logs.ts'
 import { toolchainListing, toolchainProblems } from '../commands/toolchains.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'
 import { packageVersion } from '../package-folder.ts'
@@ -157,12 +155,10 @@ const SHOWN_FIELDS: ReadonlySet<string> = new Set([
 const CRASH_LINE = /^(?:\w*Error\b|error: |FATAL ERROR| {2}hint: | +at \S)/
 const LINE_MAX_LENGTH = 400
 
-const isLogEntry = fields({ time: number, level: number, msg: text })
-
 /** A line of the node's log as it may be published; undefined if nothing of it is known to be safe. */
 function publishableLine(line: string, redact: (text: string) => string): string | undefined {
   const entry = parseJson(line)
-  if (!isLogEntry(entry)) return CRASH_LINE.test(line) ? cut(redact(line), LINE_MAX_LENGTH) : undefined
+  if (!isLogLine(entry)) return CRASH_LINE.test(line) ? cut(redact(line), LINE_MAX_LENGTH) : undefined
   const { time, level, msg, ...rest } = entry
   const details = Object.entries(rest).map(([name, value]) => {
     if (typeof value === 'number' || typeof value === 'boolean') return ` ${name}=${value}`

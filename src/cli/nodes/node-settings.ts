@@ -80,18 +80,14 @@ async function readConfig(path: string): Promise<{ readonly path: string; readon
   const bytes = await readFile(path).catch((error: unknown) => {
     const code = errnoOf(error)
     if (code === 'ENOENT' || code === 'ENOTDIR') return undefined
-    throw new SettingsError(
-      { code: 'SETTINGS_FILE_BAD', source: path },
-      `${path} cannot be read: ${code}`,
-      'make it readable, or remove it',
-    )
+    throw new SettingsError('SETTINGS_FILE_BAD', `${path} cannot be read: ${code}`, 'make it readable, or remove it')
   })
   if (bytes !== undefined) return { path, text: decodeTextFile(path, bytes) }
   // The settings may name a mesh key, and a linked directory may hold one: going on would put the node into another mesh.
   const link = brokenLink(path)
   if (link !== undefined) {
     throw new SettingsError(
-      { code: 'SETTINGS_FILE_BAD', source: path },
+      'SETTINGS_FILE_BAD',
       `the settings cannot be read: ${link} is a broken link`,
       'mount or restore what it points to, or remove it',
     )

@@ -7,7 +7,7 @@ import { ifThere } from '../../base/files/if-there.ts'
 import { makeFolder } from '../../base/files/make-folder.ts'
 import { replaceFile } from '../../base/files/replace-file.ts'
 import { SettingsError } from '../../node/settings/settings-error.ts'
-import { ENCODING_HINT } from '../../node/settings/toml-hint.ts'
+import { ENCODING_HINT } from '../../node/settings/text-file.ts'
 import { asDirectoryOwner } from './directory-owner.ts'
 
 /** An edit takes milliseconds, so an older lock is that of a killed process. */
@@ -42,7 +42,7 @@ function tryLock(lock: string): boolean {
 export async function writeConfig(path: string, text: string): Promise<void> {
   if (text.includes('\ufffd')) {
     const message = `${path} has characters that would be lost`
-    throw new SettingsError({ code: 'SETTINGS_FILE_BAD', source: path }, message, ENCODING_HINT)
+    throw new SettingsError('SETTINGS_FILE_BAD', message, ENCODING_HINT)
   }
   if (!existsSync(path)) return replaceFile(path, text)
   const file = await open(path, 'r+')

@@ -4,7 +4,7 @@ import type { Clock } from '../../base/clock.ts'
 import { minorRelease } from '../../base/data/versions.ts'
 import { errnoOf, messageOf } from '../../base/errors.ts'
 import { EXCHANGE_MAX_MS, type JoinRequest, type Redemption, readBytes, redeem } from './exchange.ts'
-import type { InviterAddress } from './inviter-address.ts'
+import type { InviterAddress } from './trusted-network.ts'
 
 /** Negotiated in place of Noise, so that an invitation needs only the mesh port, which firewalls already let through. */
 export function inviteProtocol(version: string): string {

@@ -5,7 +5,6 @@ import { isName } from '../../protocols/announced-text.ts'
 import type { SharedKey } from '../settings/key-location.ts'
 import { isHexKey } from '../settings/mesh-key.ts'
 import { INVITATION_VALID_MS, stopwatch } from './invitations.ts'
-import type { InviterAddress } from './inviter-address.ts'
 
 /**
  * Whose key wins when two machines meet, the strongest first. An `established` mesh never changes its key. A `forming` one
@@ -105,4 +104,10 @@ export class TrustedNetwork {
 /** The smaller rank wins. */
 function rankOf({ standing, meshKey }: KeyOffer): string {
   return `${STANDINGS.indexOf(standing)} ${meshKey}`
+}
+
+/** The mesh port of a node that may be inviting machines. */
+export interface InviterAddress {
+  readonly host: string
+  readonly port: number
 }

@@ -2,6 +2,7 @@ import { BlockList, isIP } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { HybridgridError } from '../../base/errors.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import { ADDRESSES_PER_PEER_MAX } from '../../base/limits/limits.ts'
 
 export class AddressError extends HybridgridError<{ readonly code: 'PEER_ADDRESS_MALFORMED'; readonly text: string }> {}
@@ -63,15 +64,10 @@ export function isPlainTcp(address: string): boolean {
 export function addressesFromMember(addresses: readonly string[], memberHost: string): readonly string[] {
   return addresses.flatMap((address) => {
     if (!isPlainTcp(address)) return []
-    const host = isIn(LOOPBACK_HOSTS, hostOf(address)) ? memberHost : hostOf(address)
+    const host = isLoopback(hostOf(address)) ? memberHost : hostOf(address)
     const port = Number(address.split('/')[4])
-    return isIP(host) === 0 || isIn(LINK_LOCAL_HOSTS, host) || port < 1 || port > 65_535 ? [] : [tcpAddress(host, port)]
+    return isIP(host) === 0 || isLinkLocal(host) || port < 1 || port > 65_535 ? [] : [tcpAddress(host, port)]
   })
-}
-
-/** Whether an IP address lies in a private, link-local or loopback range. */
-export function isPrivateHost(host: string): boolean {
-  return isIn(NEARBY, host)
 }
 
 /** The addresses and subnets of this machine's interfaces. */
@@ -81,17 +77,15 @@ export function ownNetworks(): readonly NetworkInterfaceInfo[] {
 
 /** Returns a test of whether an IP address lies in one of these networks. */
 export function subnetsOf(networks: readonly NetworkInterfaceInfo[]): (host: string) => boolean {
-  const subnets = new BlockList()
-  for (const { cidr, family } of networks) {
-    const [network, bits] = cidr?.split('/') ?? []
-    if (network !== undefined) subnets.addSubnet(network, Number(bits), family === 'IPv4' ? 'ipv4' : 'ipv6')
-  }
-  return (host) => isIn(subnets, host)
+  return inRanges(networks.flatMap(({ cidr }) => cidr ?? []))
 }
 
-function isIn(ranges: BlockList, host: string): boolean {
-  const version = isIP(host)
-  return version !== 0 && ranges.check(host, version === 4 ? 'ipv4' : 'ipv6')
+function inRanges(cidrs: readonly string[]): (host: string) => boolean {
+  const familyOf = (host: string) => (isIP(host) === 4 ? 'ipv4' : 'ipv6')
+  const ranges = new BlockList()
+  for (const [network = '', bits] of cidrs.map((cidr) => cidr.split('/')))
+    ranges.addSubnet(network, Number(bits), familyOf(network))
+  return (host) => isIP(host) !== 0 && ranges.check(host, familyOf(host))
 }
 
 /**
@@ -152,35 +146,20 @@ const HOST_PORT = /^(?:\[(?<ip6>[0-9a-fA-F:.]+)(?:%(?<card>[\w.-]+))?\]|(?<host>
 /** Multiaddr protocols by the result of `isIP`. A name stands for addresses of either family. */
 const HOST_KINDS: Readonly<Record<number, string>> = { 0: 'dns', 4: 'ip4', 6: 'ip6' }
 
-/** RFC 1918, 3927, 6598 (also used by overlay networks), 4193, 4291. */
-const NEARBY_RANGES = [
-  ['10.0.0.0', 8, 'ipv4'],
-  ['172.16.0.0', 12, 'ipv4'],
-  ['192.168.0.0', 16, 'ipv4'],
-  ['169.254.0.0', 16, 'ipv4'],
-  ['100.64.0.0', 10, 'ipv4'],
-  ['127.0.0.0', 8, 'ipv4'],
-  ['fc00::', 7, 'ipv6'],
-  ['fe80::', 10, 'ipv6'],
-  ['::1', 128, 'ipv6'],
-] as const
-const NEARBY = new BlockList()
-for (const [network, bits, family] of NEARBY_RANGES) NEARBY.addSubnet(network, bits, family)
+const LOOPBACK_RANGES = ['127.0.0.0/8', '::1/128']
+/** RFC 3927 and 4291. */
+const LINK_LOCAL_RANGES = ['169.254.0.0/16', 'fe80::/10']
+/** RFC 1918, 6598 (also used by overlay networks) and 4193. */
+const PRIVATE_RANGES = ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10', 'fc00::/7']
 
-const LOOPBACK_HOSTS = new BlockList()
-LOOPBACK_HOSTS.addSubnet('127.0.0.0', 8, 'ipv4')
-LOOPBACK_HOSTS.addAddress('::1', 'ipv6')
-const LINK_LOCAL_HOSTS = new BlockList()
-LINK_LOCAL_HOSTS.addSubnet('169.254.0.0', 16, 'ipv4')
-LINK_LOCAL_HOSTS.addSubnet('fe80::', 10, 'ipv6')
+const isLoopback = inRanges(LOOPBACK_RANGES)
+const isLinkLocal = inRanges(LINK_LOCAL_RANGES)
+/** Whether an IP address lies in a private, link-local or loopback range. */
+export const isPrivateHost = inRanges([...PRIVATE_RANGES, ...LINK_LOCAL_RANGES, ...LOOPBACK_RANGES])
 
 function parseUntrusted(text: string): Multiaddr | undefined {
-  if (!PLAIN_TCP.test(text)) return undefined
-  try {
-    return multiaddr(text)
-  } catch {
-    return undefined // Malformed input from the network is too common to log.
-  }
+  // Malformed input from the network is too common to log.
+  return isPlainTcp(text) ? ifThere(() => multiaddr(text)) : undefined
 }
 
 const PLAIN_TCP = /^\/ip[46]\/[0-9a-fA-F:.]{2,45}\/tcp\/\d{1,5}(\/p2p\/\w{1,64})?$/

@@ -8,7 +8,6 @@ import { PEERS_MAX, UNREACHED_RETENTION_MS } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import type { Random } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { Discovery } from './discovery.ts'
 import type { Advertisement, MdnsMessage } from './mdns-message.ts'
 import type { Link, MdnsSockets, MdnsSocketsComponents, MdnsSocketsInit, Sender } from './mdns-sockets.ts'
 
@@ -25,17 +24,12 @@ export interface MdnsDiscoveryComponents {
   readonly openSockets: (components: MdnsSocketsComponents, init: MdnsSocketsInit) => Promise<MdnsSockets>
 }
 
-export interface MdnsDiscoveryInit {
-  /** See `mdnsServiceTag`. */
-  readonly serviceTag: string
-}
-
 /**
  * Decides when mDNS packets are sent. `@libp2p/mdns` alone would query at a fixed rate and answer every query at once,
  * so traffic would grow with the square of the mesh size. A starting node is discovered within milliseconds; later
  * queries only make up for lost packets.
  */
-export class MdnsDiscovery implements Discovery {
+export class MdnsDiscovery {
   readonly #components: MdnsDiscoveryComponents
   readonly #serviceTag: string
   /** The instance name that each peer used in its last query. */
@@ -50,7 +44,7 @@ export class MdnsDiscovery implements Discovery {
   /** At the last periodic query: the number of peers, for how many queries it had been the same, and timer ticks since. */
   #backoff = { peers: 0, unchanged: 0, ticks: 0 }
 
-  constructor(components: MdnsDiscoveryComponents, { serviceTag }: MdnsDiscoveryInit) {
+  constructor(components: MdnsDiscoveryComponents, { serviceTag }: Pick<MdnsSocketsInit, 'serviceTag'>) {
     this.#components = components
     this.#serviceTag = serviceTag
   }

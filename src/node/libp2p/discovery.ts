@@ -1,12 +1,8 @@
-import type { Logger } from '../../base/log.ts'
-
-/** A mechanism for finding peers automatically. */
-export interface Discovery {
-  start(): Promise<void>
-  stop(): Promise<void>
-  /** Sends a query now, regardless of the schedule. */
-  ask(): void
-}
+import { errnoOf } from '../../base/errors.ts'
+import { wslNetworkingMode } from '../machine/wsl.ts'
+import { mdnsInterfaces } from './mdns-interfaces.ts'
+import type { OutgoingPacket } from './mdns-message.ts'
+import { MdnsSender } from './mdns-sender.ts'
 
 /** Whether automatic discovery works, for `hg doctor` and the log. */
 export type DiscoveryState =
@@ -46,7 +42,30 @@ export const DISCOVERY_FAULTS: Readonly<Record<DiscoveryFault, { readonly proble
   },
 }
 
-export function logDiscoveryFault(log: Logger, why: DiscoveryFault): void {
-  const { problem, hint } = DISCOVERY_FAULTS[why]
-  log.warn(`peers will not be found: ${problem}`, { why, hint })
+/**
+ * Tests whether this process can send mDNS, by sending a query that nobody answers on each IPv4 interface. `EPERM` or
+ * `EACCES` means that a firewall forbids sending.
+ */
+export async function probeMulticast(): Promise<DiscoveryState> {
+  const { ipv4, networks } = mdnsInterfaces()
+  if (networks.length === 0) return { kind: 'silent', why: 'no-network' }
+  // Sending succeeds there, but only Windows itself is on that network.
+  if ((await wslNetworkingMode()) === 'nat') return { kind: 'silent', why: 'wsl-nat' }
+  const sender = new MdnsSender()
+  const errors = await Promise.all(ipv4.map((address) => sender.send(PROBE, address)))
+  await sender.close()
+  const sendsFrom = ipv4.filter((_, index) => errors[index] === undefined)
+  if (sendsFrom.length > 0 || ipv4.length === 0) return { kind: 'working', sendsFrom }
+  return { kind: 'silent', why: sendFault(errors.map(errnoOf), process.platform) }
 }
+
+/** Why mDNS cannot be sent, given the error code of each interface. */
+export function sendFault(codes: readonly string[], platform: NodeJS.Platform): DiscoveryFault {
+  if (codes.includes('EADDRINUSE')) return 'port-refused'
+  // The only sign that macOS gives of its Local Network privacy setting.
+  if (platform === 'darwin' && codes.includes('EHOSTUNREACH')) return 'local-network-denied'
+  return codes.some((code) => code === 'EPERM' || code === 'EACCES') ? 'send-refused' : 'no-multicast'
+}
+
+/** Defined here so that `hg doctor` need not load libp2p. */
+const PROBE: OutgoingPacket = { type: 'query', questions: [{ name: '_hg-probe._udp.local', type: 'PTR' }] }

@@ -1,15 +1,12 @@
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys'
 import type { PrivateKey } from '@libp2p/interface'
 import { HybridgridError, messageOf } from '../../base/errors.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import type { Random } from '../../base/random.ts'
 import { createSecretFile, readSecretFile } from '../settings/secret-file.ts'
 
-export type IdentityFailure =
-  | { readonly code: 'IDENTITY_UNREADABLE'; readonly file: string }
-  | { readonly code: 'IDENTITY_DAMAGED'; readonly file: string }
-
 /** The node has no usable identity; the message includes a hint. */
-class IdentityError extends HybridgridError<IdentityFailure> {}
+class IdentityError extends HybridgridError<{ readonly code: 'IDENTITY_UNREADABLE' | 'IDENTITY_DAMAGED' }> {}
 
 /** Loads the node's Ed25519 key from `file`, creating it on first use. */
 export async function loadIdentity({ random }: { readonly random: Random }, file: string): Promise<PrivateKey> {
@@ -22,7 +19,7 @@ export async function loadIdentity({ random }: { readonly random: Random }, file
   } catch (error) {
     if (error instanceof IdentityError) throw error
     throw new IdentityError(
-      { code: 'IDENTITY_UNREADABLE', file },
+      { code: 'IDENTITY_UNREADABLE' },
       `the node's identity ${file} cannot be used: ${messageOf(error)}\n  hint: make it readable and its directory writable, or set HG_HOME to another state directory`,
       { cause: error },
     )
@@ -30,14 +27,10 @@ export async function loadIdentity({ random }: { readonly random: Random }, file
 }
 
 function parse(bytes: Uint8Array, file: string): PrivateKey {
-  try {
-    const key = privateKeyFromProtobuf(bytes)
-    if (key.type === 'Ed25519') return key
-  } catch {
-    // Every parse error has the same remedy, given below.
-  }
+  const key = ifThere(() => privateKeyFromProtobuf(bytes)) // Every parse error has the same remedy.
+  if (key?.type === 'Ed25519') return key
   throw new IdentityError(
-    { code: 'IDENTITY_DAMAGED', file },
+    { code: 'IDENTITY_DAMAGED' },
     `the node's identity ${file} is damaged\n  hint: remove it; the node then generates a new identity and joins as a new peer`,
   )
 }

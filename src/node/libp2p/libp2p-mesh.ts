@@ -14,8 +14,8 @@ import type { Signatures } from '../../cache/mesh/signatures.ts'
 import type { Mesh, MeshListener, MeshSession, PeerId } from '../../protocols/mesh.ts'
 import type { FoundBy } from '../../status/snapshot.ts'
 import type { UnreachedPeer } from '../../status/unreached.ts'
-import type { InviterAddress } from '../invite/inviter-address.ts'
-import { type DiscoveryState, logDiscoveryFault } from './discovery.ts'
+import type { InviterAddress } from '../invite/trusted-network.ts'
+import { DISCOVERY_FAULTS, type DiscoveryState, probeMulticast } from './discovery.ts'
 import {
   announcedAddresses,
   dialableAddresses,
@@ -27,21 +27,19 @@ import {
 } from './discovery-addresses.ts'
 import { Dialer } from './discovery-dialer.ts'
 import { mdnsServiceTag } from './discovery-mdns.ts'
-import { probeMulticast } from './discovery-probe.ts'
 import { loadIdentity } from './identity.ts'
+import { openSession, type SessionHandler, serveSession } from './libp2p-session.ts'
 import { type Libp2pSettings, libp2pOptions } from './libp2p-settings.ts'
+import { SilentDiscovery } from './look-around.ts'
 import type { About } from './mdns-message.ts'
 import { asMeshStartError, MeshStartError } from './mesh-start-error.ts'
 import { Neighbourhood } from './neighbourhood.ts'
-import { openSession } from './open-session.ts'
 import { PeerConnector } from './peer-connector.ts'
 import type { PeerAddressing } from './peer-exchange.ts'
 import { peerIdOf } from './peer-id.ts'
 import { peerSignatures } from './peer-signatures.ts'
 import { answerReach, askReach, REACH_PROTOCOL } from './reach.ts'
 import { RoundTrips } from './round-trips.ts'
-import { type SessionHandler, serveSession } from './serve-session.ts'
-import { SilentDiscovery } from './silent-discovery.ts'
 import { resolveName } from './static-peers.ts'
 import { explainBlockedMdns, explainClosed, type LocalNodeInfo } from './unreached-explanations.ts'
 import { UnreachedPeers } from './unreached-peers.ts'
@@ -70,37 +68,7 @@ export interface Libp2pMeshInit extends Pick<Libp2pSettings, 'meshKey' | 'serveJ
   readonly about: Pick<LocalNodeInfo, 'version' | 'firewall'> & { readonly name: string }
 }
 
-export interface Libp2pMesh extends Mesh, PeerAddressing {
-  /** Signs with this node's identity key, and verifies the signatures of peers. */
-  readonly signatures: Signatures
-  /** Rejects with `MeshStartError` if the port cannot be bound. */
-  start(): Promise<void>
-  /** Ends all sessions and connections, and waits for their handlers. */
-  stop(): Promise<void>
-  handle(protocol: string, handler: SessionHandler): void
-  /** Multiaddrs under which others reach this node. */
-  addresses(): readonly string[]
-  /** Whether the peer is connected from an address of this machine. */
-  isHere(peer: PeerId): boolean
-  /** How a connected peer was found. */
-  foundBy(peer: PeerId): FoundBy
-  /** Whether any discovered peer is still being dialed. */
-  readonly isDialing: boolean
-  /** Whether automatic discovery works. */
-  discoveryState(): Promise<DiscoveryState>
-  /** Nodes that were discovered or configured but could not be connected. */
-  unreached(): readonly UnreachedPeer[]
-  /** Brings `unreached` up to date on a node that does not announce itself. Others keep it so. */
-  refresh(): Promise<void>
-  /** Tells nearby nodes that this node's invitations have changed. */
-  announce(): void
-  /** Runs discovery now and resolves with `unreached`, plus any local firewall problem, once the dials have ended. */
-  look(): Promise<readonly UnreachedPeer[]>
-  /** Resolves once another machine is proven to have this node's identity. */
-  readonly cloned: Promise<void>
-}
-
-/** The mesh over libp2p: TCP, Noise, Yamux, mDNS. */
+/** Loads the node's identity, and creates its mesh. */
 export async function createLibp2pMesh(components: Libp2pMeshComponents, init: Libp2pMeshInit): Promise<Libp2pMesh> {
   const staticPeers = init.peers.map(parsePeerAddress)
   if (staticPeers.length > STATIC_PEERS_MAX) {
@@ -111,22 +79,25 @@ export async function createLibp2pMesh(components: Libp2pMeshComponents, init: L
   }
   const privateKey = await loadIdentity(components, init.keyFile)
   const node = await createNode({ ...init, privateKey, version: init.about.version })
-  return new MeshOverLibp2p({ ...components, node, signatures: peerSignatures(privateKey) }, init, staticPeers)
+  return new Libp2pMesh({ ...components, node, signatures: peerSignatures(privateKey) }, init, staticPeers)
 }
 
 function createNode(settings: Libp2pSettings) {
   return createLibp2p(libp2pOptions(settings))
 }
 
-interface MeshParts extends Libp2pMeshComponents {
+interface Libp2pParts extends Libp2pMeshComponents {
   readonly node: Awaited<ReturnType<typeof createNode>>
   readonly signatures: Signatures
 }
 
-class MeshOverLibp2p implements Libp2pMesh {
+/** The mesh over libp2p: TCP, Noise, Yamux, mDNS. */
+export class Libp2pMesh implements Mesh, PeerAddressing {
   readonly self: PeerId
+  /** Signs with this node's identity key, and verifies the signatures of peers. */
   readonly signatures: Signatures
   readonly dialer: Dialer
+  /** How a connected peer was found. */
   readonly foundBy = (peer: PeerId): FoundBy => this.dialer.foundBy(peer)
   readonly #components: Libp2pMeshComponents
   readonly #init: Libp2pMeshInit
@@ -149,7 +120,7 @@ class MeshOverLibp2p implements Libp2pMesh {
   readonly #serving = new RunningTasks()
   #stopping: Promise<void> | undefined
 
-  constructor({ node, signatures, ...components }: MeshParts, init: Libp2pMeshInit, staticPeers: readonly string[]) {
+  constructor({ node, signatures, ...components }: Libp2pParts, init: Libp2pMeshInit, staticPeers: readonly string[]) {
     this.signatures = signatures
     this.#components = components
     this.#init = init
@@ -210,6 +181,7 @@ class MeshOverLibp2p implements Libp2pMesh {
     })
   }
 
+  /** Rejects with `MeshStartError` if the port cannot be bound. */
   async start(): Promise<void> {
     const { host, port = 0 } = this.#init
     try {
@@ -217,14 +189,16 @@ class MeshOverLibp2p implements Libp2pMesh {
     } catch (error) {
       throw asMeshStartError(error, host, port) ?? error
     }
-    const { log } = this.#components
     for (const address of this.#staticPeers) this.dialer.addStatic(address)
     await this.#neighbourhood?.start()
     void this.refresh()
     const state = await this.discoveryState()
-    if (state.kind === 'silent') logDiscoveryFault(log, state.why)
+    if (state.kind !== 'silent') return
+    const { problem, hint } = DISCOVERY_FAULTS[state.why]
+    this.#components.log.warn(`peers will not be found: ${problem}`, { why: state.why, hint })
   }
 
+  /** Ends all sessions and connections, and waits for their handlers. */
   stop(): Promise<void> {
     this.#stopping ??= this.#stop()
     return this.#stopping
@@ -243,26 +217,32 @@ class MeshOverLibp2p implements Libp2pMesh {
     await this.#serving.ended()
   }
 
+  /** Multiaddrs under which others reach this node. */
   addresses(): readonly string[] {
     return announcedAddresses(this.#node.services.listening.addresses()).map((each) => `${each}/p2p/${this.self}`)
   }
 
+  /** Whether any discovered peer is still being dialed. */
   get isDialing(): boolean {
     return this.dialer.pendingDials > 0
   }
 
+  /** Nodes that were discovered or configured but could not be connected. */
   unreached(): readonly UnreachedPeer[] {
     return this.#unreached.list()
   }
 
+  /** Brings `unreached` up to date on a node that does not announce itself. Others keep it so. */
   async refresh(): Promise<void> {
     await this.#silentDiscovery?.look()
   }
 
+  /** Tells nearby nodes that this node's invitations have changed. */
   announce(): void {
     this.#neighbourhood?.ask()
   }
 
+  /** Runs discovery now and resolves with `unreached`, plus any local firewall problem, once the dials have ended. */
   async look(): Promise<readonly UnreachedPeer[]> {
     await this.refresh()
     await this.#neighbourhood?.look()
@@ -278,14 +258,17 @@ class MeshOverLibp2p implements Libp2pMesh {
     ]
   }
 
+  /** Resolves once another machine is proven to have this node's identity. */
   get cloned(): Promise<void> {
     return this.#cloned.promise
   }
 
+  /** Whether automatic discovery works. */
   async discoveryState(): Promise<DiscoveryState> {
     return this.#neighbourhood === undefined ? { kind: 'off' } : await probeMulticast()
   }
 
+  /** Whether the peer is connected from an address of this machine. */
   isHere(peer: PeerId): boolean {
     return this.#localPeers.has(peer)
   }

@@ -1,17 +1,15 @@
 import assert from 'node:assert/strict'
 import { StreamState, YamuxStream } from '@chainsafe/libp2p-yamux/stream'
-import type { Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface'
-import { SESSION_BUFFER_BYTES, STREAM_WINDOW_BYTES } from '../../base/limits/limits.ts'
+import type { Connection, Stream, StreamCloseEvent, StreamMessageEvent } from '@libp2p/interface'
+import { messageOf, toError } from '../../base/errors.ts'
+import { SESSION_BUFFER_BYTES, SESSIONS_PER_PEER_MAX, STREAM_WINDOW_BYTES } from '../../base/limits/limits.ts'
+import type { Logger } from '../../base/log.ts'
 import { MeshError, type MeshSession, type PeerId } from '../../protocols/mesh.ts'
 import { encodeFrame, FrameBuffer } from './frames.ts'
-
-/** Wraps a libp2p stream whose protocol has been negotiated, and takes ownership of it. */
-export function libp2pSession(stream: Stream, peer: PeerId): MeshSession {
-  rareWindowUpdates(stream)
-  return new Libp2pSession(stream, peer)
-}
+import { peerIdOf } from './peer-id.ts'
 
 /**
+ * Wraps a libp2p stream whose protocol has been negotiated, and takes ownership of it.
  * Reads the stream's events itself: `lpStream` has no back-pressure on what it reads (it aborts instead), and
  * `for await` buffers without bound.
  */
@@ -31,6 +29,7 @@ class Libp2pSession implements MeshSession {
   #wake: (() => void) | undefined
 
   constructor(stream: Stream, peer: PeerId) {
+    rareWindowUpdates(stream)
     this.#stream = stream
     this.peer = peer
     // The stream may have been closed since negotiation.
@@ -189,7 +188,7 @@ class Libp2pSession implements MeshSession {
 
   #lose(cause: unknown): MeshError {
     if (this.#lost === undefined) {
-      this.#lost = new MeshError({ code: 'MESH_SESSION_LOST', peer: this.peer }, 'the session was lost', { cause })
+      this.#lost = sessionLost(this.peer, cause)
       this.#buffer.clear()
     }
     this.#finish(this.#lost)
@@ -216,5 +215,65 @@ export function rareWindowUpdates(stream: Stream): void {
     const hasRoom = typeof left === 'number' && left > STREAM_WINDOW_BYTES / 2
     // Until the stream is established, window updates carry the flags that open it.
     if (stream.state !== StreamState.Established || !hasRoom) sendWindowUpdate()
+  }
+}
+
+/** Opens a session on the first of a peer's connections that works. */
+export async function openSession(
+  connections: readonly Connection[],
+  peer: PeerId,
+  protocol: string,
+  signal?: AbortSignal,
+): Promise<MeshSession> {
+  signal?.throwIfAborted()
+  for (const connection of connections) {
+    try {
+      const options = { maxOutboundStreams: SESSIONS_PER_PEER_MAX, ...(signal && { signal }) }
+      return new Libp2pSession(await connection.newStream(protocol, options), peer)
+    } catch (error) {
+      signal?.throwIfAborted()
+      const failure = OPEN_FAILURES[toError(error).name] ?? 'lost'
+      if (failure === 'unknown') {
+        const message = `the peer does not support ${protocol}`
+        throw new MeshError({ code: 'MESH_PROTOCOL_UNKNOWN', protocol }, message, { cause: error })
+      }
+      if (failure === 'lost') throw sessionLost(peer, error)
+      // The status can stay `open` after the muxer has died, and libp2p would keep returning the connection.
+      if (failure === 'zombie') connection.abort(toError(error))
+    }
+  }
+  throw new MeshError({ code: 'MESH_UNREACHABLE', peer }, 'there is no live connection to the peer')
+}
+
+/** What an error from opening a stream implies about the connection. Other errors affect only that stream. */
+const OPEN_FAILURES: Readonly<Record<string, 'unknown' | 'zombie' | 'silent'>> = {
+  UnsupportedProtocolError: 'unknown',
+  ConnectionClosedError: 'zombie',
+  MuxerClosedError: 'zombie',
+  MuxerUnavailableError: 'zombie',
+  TimeoutError: 'silent',
+  AbortError: 'silent',
+}
+
+function sessionLost(peer: PeerId, cause: unknown): MeshError {
+  return new MeshError({ code: 'MESH_SESSION_LOST', peer }, 'the session was lost', { cause })
+}
+
+export type SessionHandler = (session: MeshSession, connection: Connection) => Promise<void>
+
+/** Runs a protocol's handler on an inbound stream. The session is closed afterwards, or aborted if the handler throws. */
+export async function serveSession(
+  log: Logger,
+  { protocol, handler }: { readonly protocol: string; readonly handler: SessionHandler },
+  stream: Stream,
+  connection: Connection,
+): Promise<void> {
+  const session = new Libp2pSession(stream, peerIdOf(connection.remotePeer))
+  try {
+    await handler(session, connection)
+    await session.close()
+  } catch (error) {
+    session.abort(toError(error))
+    log.debug('a session failed', { protocol, peer: session.peer, why: messageOf(error) })
   }
 }

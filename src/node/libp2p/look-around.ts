@@ -1,6 +1,8 @@
 import type { RemoteInfo } from 'node:dgram'
 import multicastDNS from 'multicast-dns'
+import { pause } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
+import { ANSWERS_MS } from '../../base/limits/discovery-limits.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
 import { isPrivateHost, subnetsOf } from './discovery-addresses.ts'
 import { mdnsInterfaces } from './mdns-interfaces.ts'
@@ -12,6 +14,7 @@ import {
   type ReceivedPacket,
 } from './mdns-message.ts'
 import { closeSocket, MdnsSender } from './mdns-sender.ts'
+import type { UnreachedPeers } from './unreached-peers.ts'
 
 /** The service name of no mesh. Nodes answer an anonymous query whatever its name. */
 const SERVICE = '_hg-000000000000._udp.local'
@@ -55,5 +58,49 @@ export async function* lookAround(clock: Clock, searchMs: number, signal: AbortS
     }
   } finally {
     await Promise.all([closeSocket(socket), sender.close()])
+  }
+}
+
+/** A node that has just answered another query waits a second before it answers again. */
+const SEARCH_MS = 1_300
+/** A machine that has started is listed within five seconds, however often the list is asked for. */
+const SEARCH_INTERVAL_MS = 3_000
+
+interface SilentDiscoveryComponents {
+  readonly clock: Clock
+  readonly unreached: Pick<UnreachedPeers, 'heardInOtherMesh'>
+}
+
+/** Finds nearby machines for a node that does not announce itself. It uses the network only when it is asked to. */
+export class SilentDiscovery {
+  readonly #components: SilentDiscoveryComponents
+  readonly #stopping = new AbortController()
+  #searching: Promise<void> | undefined
+  #searchedAt = Number.NEGATIVE_INFINITY
+
+  constructor(components: SilentDiscoveryComponents) {
+    this.#components = components
+  }
+
+  /** Starts a search unless there has just been one, and resolves when most answers have arrived. */
+  async look(): Promise<void> {
+    const { clock } = this.#components
+    if (clock.now() - this.#searchedAt >= SEARCH_INTERVAL_MS && !this.#stopping.signal.aborted) {
+      this.#searchedAt = clock.now()
+      this.#searching = this.#search().catch(() => undefined) // The node is stopping.
+    }
+    await pause(clock, Math.max(0, this.#searchedAt + ANSWERS_MS - clock.now()), this.#stopping.signal)
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await this.#searching
+  }
+
+  async #search(): Promise<void> {
+    const { clock, unreached } = this.#components
+    for await (const { advertisement, host } of lookAround(clock, SEARCH_MS, this.#stopping.signal)) {
+      unreached.heardInOtherMesh(advertisement, host)
+    }
   }
 }

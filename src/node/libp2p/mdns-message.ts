@@ -1,7 +1,8 @@
 import { peerIdFromString } from '@libp2p/peer-id'
 import type { FullPacket, ResponseOutgoingPacket } from 'multicast-dns'
 import { lruCache } from '../../base/collections/lru-cache.ts'
-import { type Shape, word } from '../../base/data/shape.ts'
+import { word } from '../../base/data/shape.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import { ADDRESSES_PER_PEER_MAX, PEERS_MAX, UNREACHED_REPORTED_MAX } from '../../base/limits/limits.ts'
 import { isMachineWord, isName, isVersion } from '../../protocols/announced-text.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -140,19 +141,19 @@ function parseAdvertisement(
   attributes: readonly string[],
   found: Discovered | undefined,
 ): Advertisement | undefined {
-  const peer = found?.peer ?? asPeerId(valuesOf(attributes, 'peer')[0] ?? '')
-  if (peer === undefined) return undefined
+  const peer = found?.peer ?? ifThere(() => peerIdOf(peerIdFromString(valuesOf(attributes, 'peer')[0] ?? '')))
+  if (peer === undefined) return undefined // Malformed input from the network is ignored.
   const port = Number(valuesOf(attributes, 'port')[0])
   return {
     instance,
     peer,
     addresses: found?.addresses.slice(0, 4 * ADDRESSES_PER_PEER_MAX) ?? [],
     about: {
-      name: firstValue(attributes, 'name', isName),
-      version: firstValue(attributes, 'version', isVersion),
-      firewall: firstValue(attributes, 'firewall', isMachineWord),
-      code: firstValue(attributes, 'code', word('soon', 'valid', 'expired')),
-      trusts: firstValue(attributes, 'trusts', word('network')),
+      name: valuesOf(attributes, 'name').find(isName),
+      version: valuesOf(attributes, 'version').find(isVersion),
+      firewall: valuesOf(attributes, 'firewall').find(isMachineWord),
+      code: valuesOf(attributes, 'code').find(word('soon', 'valid', 'expired')),
+      trusts: valuesOf(attributes, 'trusts').find(word('network')),
       port: Number.isInteger(port) && port > 0 && port < 65_536 ? port : undefined,
       unreached: valuesOf(attributes, 'unreached').slice(0, UNREACHED_REPORTED_MAX),
     },
@@ -161,18 +162,6 @@ function parseAdvertisement(
 
 function valuesOf(attributes: readonly string[], key: string): readonly string[] {
   return attributes.flatMap((attribute) => (attribute.startsWith(`${key}=`) ? [attribute.slice(key.length + 1)] : []))
-}
-
-function firstValue<T extends string>(attributes: readonly string[], key: string, shape: Shape<T>): T | undefined {
-  return valuesOf(attributes, key).find(shape)
-}
-
-function asPeerId(text: string): PeerId | undefined {
-  try {
-    return peerIdOf(peerIdFromString(text))
-  } catch {
-    return undefined // Malformed input from the network is ignored.
-  }
 }
 
 const ABOUT_KEYS = ['name', 'version', 'port', 'firewall', 'code', 'trusts'] as const

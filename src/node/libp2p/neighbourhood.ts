@@ -1,5 +1,4 @@
 import { isIPv6 } from 'node:net'
-import { networkInterfaces } from 'node:os'
 import { pause } from '../../base/async/repeat.ts'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
@@ -8,8 +7,8 @@ import { ADDRESSES_PER_PEER_MAX, LOOK_FOR_PEERS_MS } from '../../base/limits/lim
 import type { Logger } from '../../base/log.ts'
 import type { Random } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { InviterAddress } from '../invite/inviter-address.ts'
-import { hostOf } from './discovery-addresses.ts'
+import type { InviterAddress } from '../invite/trusted-network.ts'
+import { hostOf, ownNetworks } from './discovery-addresses.ts'
 import type { Dialer } from './discovery-dialer.ts'
 import { MdnsDiscovery } from './discovery-mdns.ts'
 import type { Advertisement, MdnsMessage } from './mdns-message.ts'
@@ -100,10 +99,8 @@ export class Neighbourhood {
     }
     const { peer, about } = advertisement
     const self = advertise().peer
-    const addresses = [...this.#dialable(advertisement), ...linkLocal(from, about.port)].slice(
-      0,
-      ADDRESSES_PER_PEER_MAX,
-    )
+    const candidates = [...this.#dialable(advertisement), ...linkLocal(from, about.port)]
+    const addresses = candidates.slice(0, ADDRESSES_PER_PEER_MAX)
     const [first] = addresses
     if (first === undefined) return
     if (peer === self) {
@@ -133,8 +130,7 @@ export class Neighbourhood {
     if (this.#isVerifyingDuplicate) return
     this.#isVerifyingDuplicate = true
     // Packets from this node's previous run may still be in flight.
-    const interfaces = Object.values(networkInterfaces()).flatMap((each) => each ?? [])
-    const own = advertisement.about.port === advertise().about.port ? interfaces.map(({ address }) => address) : []
+    const own = advertisement.about.port === advertise().about.port ? ownNetworks().map(({ address }) => address) : []
     const verify = async () => {
       for (const address of addresses.filter((each) => !own.includes(hostOf(each)))) {
         const peer = await peerAt(address, this.#stopping.signal).catch(() => undefined) // Retried on its next message.

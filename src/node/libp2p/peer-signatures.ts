@@ -30,31 +30,22 @@ export async function temporarySigner(): Promise<{ readonly id: string; readonly
 
 /** Verifies any node's signatures, which needs no key of one's own. */
 export function signatureChecks(): Pick<Signatures, 'verify'> {
-  const keys = new PublicKeys()
+  /** Large enough for a whole mesh. A key that is not Ed25519 is undefined. */
+  const imported = new Map<string, KeyObject | undefined>()
+  const importKey = (node: string) => {
+    const { publicKey } = peerIdFromString(node)
+    return publicKey?.type === 'Ed25519' ? publicKeyOf(publicKey.raw) : undefined
+  }
   return {
     verify: async (node, bytes, signature) => {
       try {
-        const publicKey = keys.of(node)
+        if (imported.size === PEERS_MAX && !imported.has(node)) imported.clear() // Cached results outlive their producers.
+        const publicKey = imported.getOrInsertComputed(node, importKey)
         return publicKey !== undefined && (await verifyInThread(null, bytes, publicKey, signature))
       } catch {
         return false // Malformed peer id or signature.
       }
     },
-  }
-}
-
-/** A cache of imported public keys, large enough for a whole mesh. */
-class PublicKeys {
-  readonly #known = new Map<string, KeyObject | undefined>()
-
-  /** Undefined if the key is not Ed25519. Throws for a malformed peer id. */
-  of(node: string): KeyObject | undefined {
-    if (this.#known.has(node)) return this.#known.get(node)
-    const { publicKey } = peerIdFromString(node)
-    const key = publicKey?.type === 'Ed25519' ? publicKeyOf(publicKey.raw) : undefined
-    if (this.#known.size === PEERS_MAX) this.#known.clear() // Cached results outlive their producers.
-    this.#known.set(node, key)
-    return key
   }
 }
 

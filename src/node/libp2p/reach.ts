@@ -17,11 +17,8 @@ const ASKED_MAX = 3
 export async function answerReach(session: MeshSession, { remoteAddr }: Pick<Connection, 'remoteAddr'>): Promise<void> {
   const port = await session.read(PORT_BYTES)
   if (port?.length !== PORT_BYTES) throw new Error('no port')
-  const isOpen = await acceptsConnections(
-    hostOf(remoteAddr.toString()),
-    Buffer.from(port).readUInt16BE(),
-    DIAL_ADDRESS_MS,
-  )
+  const host = hostOf(remoteAddr.toString())
+  const isOpen = await acceptsConnections(host, Buffer.from(port).readUInt16BE(), DIAL_ADDRESS_MS)
   await session.write(Uint8Array.of(isOpen ? 1 : 0))
 }
 

@@ -32,23 +32,17 @@ export interface LocalNodeInfo {
   readonly firewall: Firewall
 }
 
+type NamedNode = LocalNodeInfo & { readonly name: string }
+type Explanation = Pick<UnreachedPeer, 'problem' | 'hint'>
+
 /** Explains why a peer cannot be reached, and what to do about it. */
-export function explainUnreached(
-  reason: UnreachedReason,
-  candidate: DialCandidate,
-  local: LocalNodeInfo,
-): Pick<UnreachedPeer, 'problem' | 'hint'> {
+export function explainUnreached(reason: UnreachedReason, candidate: DialCandidate, local: LocalNodeInfo): Explanation {
   const who = candidate.name ?? 'a node'
   return EXPLANATIONS[reason](`${who} at ${candidate.address}`, candidate, local)
 }
 
 /** Explains that peers cannot connect to this node. */
-export function explainClosed({
-  name,
-  port,
-  firewall,
-  version,
-}: LocalNodeInfo & { readonly name: string }): UnreachedPeer {
+export function explainClosed({ name, port, firewall, version }: NamedNode): UnreachedPeer {
   return {
     reason: KEPT_OUT,
     name,
@@ -61,7 +55,7 @@ export function explainClosed({
 
 /** Explains why this node's mDNS queries do not loop back. `state` comes from a probe in the node's own process. */
 export function explainBlockedMdns(
-  { name, port, firewall, version }: LocalNodeInfo & { readonly name: string },
+  { name, port, firewall, version }: NamedNode,
   state: DiscoveryState,
 ): readonly UnreachedPeer[] {
   const node = { reason: DEAF, name, version, address: String(port) }
@@ -86,7 +80,7 @@ export const JOIN_ADVICE = {
   'enter-code': 'it is inviting machines; to join it, run `hg mesh join CODE` here, with the code that it shows',
 } as const
 
-function explainVersion(candidate: DialCandidate, local: LocalNodeInfo): Pick<UnreachedPeer, 'problem' | 'hint'> {
+function explainVersion(candidate: DialCandidate, local: LocalNodeInfo): Explanation {
   const { address, name = address, version } = candidate
   return {
     problem: `${name} runs ${version ?? 'another version'}, and this machine ${local.version}`,
@@ -96,7 +90,7 @@ function explainVersion(candidate: DialCandidate, local: LocalNodeInfo): Pick<Un
 
 const DENIED = DISCOVERY_FAULTS['local-network-denied']
 
-type Explain = (who: string, candidate: DialCandidate, local: LocalNodeInfo) => Pick<UnreachedPeer, 'problem' | 'hint'>
+type Explain = (who: string, candidate: DialCandidate, local: LocalNodeInfo) => Explanation
 
 /** The words for each reason. */
 export const EXPLANATIONS: { readonly [Reason in UnreachedReason]: Explain } = {

@@ -21,8 +21,8 @@ interface Entry {
   /** The peer that last answered a dial. */
   peer?: string
   /** When a dial last failed; undefined while the peer is connected or has not been dialed. */
-  failedAt: number | undefined
-  reason: UnreachedReason | undefined
+  failedAt?: number | undefined
+  reason?: UnreachedReason | undefined
   isLogged: boolean
 }
 
@@ -45,16 +45,7 @@ export class UnreachedPeers {
     const existing = this.#entries.peek(id)
     if (existing?.reason === 'other-key') existing.reason = undefined // It may have joined since.
     if (existing !== undefined) Object.assign(existing, { candidate, seenAt })
-    else {
-      this.#entries.set(id, {
-        candidate,
-        seenAt,
-        isReached: false,
-        failedAt: undefined,
-        reason: undefined,
-        isLogged: false,
-      })
-    }
+    else this.#entries.set(id, { candidate, seenAt, isReached: false, isLogged: false })
   }
 
   /** Records a node that announces another mesh. */
@@ -115,15 +106,8 @@ export class UnreachedPeers {
   #explained({ candidate, reason }: Entry): UnreachedPeer | undefined {
     if (reason === undefined) return undefined
     const { peer: id, name = null, version = null, address, code } = candidate
-    return {
-      reason,
-      id,
-      name,
-      version,
-      address,
-      code,
-      ...explainUnreached(reason, candidate, this.#components.local()),
-    }
+    const explanation = explainUnreached(reason, candidate, this.#components.local())
+    return { reason, id, name, version, address, code, ...explanation }
   }
 
   /** Logs each peer only once, although it is redialed repeatedly. */

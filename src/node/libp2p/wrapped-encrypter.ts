@@ -18,16 +18,14 @@ export function withChanges<Components, Encrypter extends ConnectionEncrypter>(
 ): (components: Components) => Encrypter {
   return (components) => {
     const encrypter = create(components)
-    const { secureInbound, secureOutbound } = encrypter
-    encrypter.secureInbound = async (connection, options) => {
-      const made = await secureInbound.call(encrypter, plain(connection), options)
-      secured(made.connection)
-      return made
-    }
-    encrypter.secureOutbound = async (connection, options) => {
-      const made = await secureOutbound.call(encrypter, plain(connection), options)
-      secured(made.connection)
-      return made
+    for (const method of ['secureInbound', 'secureOutbound'] as const) {
+      const secure = encrypter[method].bind(encrypter)
+      const changed: ConnectionEncrypter[typeof method] = async (connection, options) => {
+        const made = await secure(plain(connection), options)
+        secured(made.connection)
+        return made
+      }
+      encrypter[method] = changed
     }
     return encrypter
   }

@@ -2,6 +2,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { repeat } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
+import { BUFFER_GROWTH_MAX_BYTES } from '../../base/limits/cache-limits.ts'
 import {
   HEAP_LEAST_MAX_BYTES,
   HEAP_MEMORY_SHARE,
@@ -10,7 +11,6 @@ import {
   SPARE_MEMORY_MIN_BYTES,
   SPARE_MEMORY_REST_MS,
 } from '../../base/limits/idle-limits.ts'
-import type { Buffers } from './buffer-garbage.ts'
 
 export interface Heap {
   /** The size of the heap, including unused space. */
@@ -93,3 +93,33 @@ function collect(options: { readonly type: string; readonly flavor?: string }): 
   }
   if (typeof gc === 'function') gc(options)
 }
+
+interface Buffers {
+  /** The memory outside the heap, including that of unreachable buffers. */
+  bytes(): number
+  collect(type: 'minor' | 'major'): void
+}
+
+/**
+ * Returns a function to call before a large allocation, which bounds the memory of unreachable buffers. V8 collects them
+ * in the background, and falls hundreds of megabytes behind while compilers have the cores.
+ */
+export function bufferCollector(buffers: Buffers): (bytes: number) => void {
+  let leastBytes = Number.POSITIVE_INFINITY
+  let youngBytes = 0
+  return (bytes) => {
+    youngBytes += bytes
+    if (youngBytes > YOUNG_MAX_BYTES) {
+      buffers.collect('minor')
+      youngBytes = 0
+    }
+    const presentBytes = buffers.bytes()
+    leastBytes = Math.min(leastBytes, presentBytes)
+    if (presentBytes + bytes - leastBytes <= BUFFER_GROWTH_MAX_BYTES) return
+    buffers.collect('major')
+    leastBytes = buffers.bytes()
+  }
+}
+
+/** The packets of a transfer die young, and a minor collection takes about a millisecond. */
+const YOUNG_MAX_BYTES = 8 * 1024 * 1024

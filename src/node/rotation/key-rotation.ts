@@ -110,7 +110,7 @@ export function keyStore(
     const stored = Buffer.from(await readMeshKey(file))
     // The user may have replaced the key to shut the sender out. A node that shares the file may have the new one.
     if (!stored.equals(meshKey) && !stored.equals(key)) return 'changed'
-    await replaceMeshKey({ random }, file, Buffer.from(key).toString('hex'))
+    await replaceMeshKey(random, file, Buffer.from(key).toString('hex'))
     return 'accepted'
   }
   return async (key) => {

@@ -65,7 +65,7 @@ export async function storeSharedKey(
   { meshKey, isAutomatic }: SharedKey,
 ): Promise<void> {
   const file = location.isAutomatic && !isAutomatic ? meshKeyFile(stateDirectory) : location.file
-  await replaceMeshKey({ random }, file, meshKey)
+  await replaceMeshKey(random, file, meshKey)
   if (file === location.file) return noteMember(location)
   // Otherwise, removing `mesh.key` would return the machine to the mesh that it has left.
   for (const left of [location.file, membersMarker(location.file)]) rmSync(left, { force: true })

@@ -5,14 +5,14 @@ import { createSecretFile, readSecretFile, replaceSecretFile } from './secret-fi
 import { newerFormat, refuseNewerFormat } from './stored-formats.ts'
 import { decodeTextFile } from './text-file.ts'
 
-export type MeshKeyFailure =
-  | { readonly code: 'MESH_KEY_MISSING'; readonly file: string }
-  | { readonly code: 'MESH_KEY_UNREADABLE'; readonly file: string }
-  | { readonly code: 'MESH_KEY_MALFORMED'; readonly file: string }
-  | { readonly code: 'MESH_KEY_EXISTS'; readonly file: string }
+type MeshKeyCode = 'MESH_KEY_MISSING' | 'MESH_KEY_UNREADABLE' | 'MESH_KEY_MALFORMED' | 'MESH_KEY_EXISTS'
 
-/** The mesh key cannot be read or created; the message includes a hint. */
-export class MeshKeyError extends HybridgridError<MeshKeyFailure> {}
+/** The mesh key cannot be read or created. */
+export class MeshKeyError extends HybridgridError<{ readonly code: MeshKeyCode }> {
+  constructor(code: MeshKeyCode, problem: string, hint: string, options?: ErrorOptions) {
+    super({ code }, `${problem}\n  hint: ${hint}`, options)
+  }
+}
 
 /** Length of a mesh key. Keys are random, not passwords, because anyone who connects can test guesses offline. */
 export const MESH_KEY_BYTES = 32
@@ -20,51 +20,35 @@ export const MESH_KEY_BYTES = 32
 /** Generates a mesh key and writes it to `file` in hex. Never overwrites an existing key. */
 export async function newMeshKey({ random }: { readonly random: Random }, file: string): Promise<Uint8Array> {
   const hex = random.hex(MESH_KEY_BYTES)
-  await storeMeshKey({ random }, file, hex)
-  return Buffer.from(hex, 'hex')
+  if (await createSecretFile(random, file, `${hex}\n`).catch(unusable(file))) return Buffer.from(hex, 'hex')
+  const hint = 'all nodes need the same key; to replace it, first remove the file on each of them'
+  throw new MeshKeyError('MESH_KEY_EXISTS', `a mesh key already exists in ${file}`, hint)
 }
 
 /** Writes a key in hex to `file`, in place of any key that is there. */
-export async function replaceMeshKey(
-  { random }: { readonly random: Random },
-  file: string,
-  hex: string,
-): Promise<void> {
-  await replaceSecretFile(random, file, `${hex}\n`).catch((error: unknown) => {
-    throw unreadable(file, error)
-  })
-}
-
-/** Writes a key in hex to `file`. Never overwrites an existing key. */
-export async function storeMeshKey({ random }: { readonly random: Random }, file: string, hex: string): Promise<void> {
-  const created = await createSecretFile(random, file, `${hex}\n`).catch((error: unknown) => {
-    throw unreadable(file, error)
-  })
-  if (created) return
-  throw new MeshKeyError(
-    { code: 'MESH_KEY_EXISTS', file },
-    `a mesh key already exists in ${file}\n  hint: all nodes need the same key; to replace it, first remove the file on each of them`,
-  )
+export function replaceMeshKey(random: Random, file: string, hex: string): Promise<void> {
+  return replaceSecretFile(random, file, `${hex}\n`).catch(unusable(file))
 }
 
 /** Reads the mesh key from `file`. */
 export async function readMeshKey(file: string): Promise<Uint8Array> {
-  const bytes = await readSecretFile(file).catch((error: unknown) => {
-    throw unreadable(file, error)
-  })
+  const bytes = await readSecretFile(file).catch(unusable(file))
   if (bytes === undefined) {
     const link = brokenLink(file)
-    if (link !== undefined) throw behindBrokenLink(file, link)
+    if (link !== undefined) {
+      const problem = `the mesh key cannot be read: ${link} is a broken link`
+      throw new MeshKeyError('MESH_KEY_UNREADABLE', problem, 'mount or restore what it points to')
+    }
     refuseMisnamed(file)
-    throw missing(file)
+    const hint = 'create one with `hg mesh key new`, then copy it to every node'
+    throw new MeshKeyError('MESH_KEY_MISSING', `there is no mesh key in ${file}`, hint)
   }
   const text = decodeTextFile(file, bytes).trim()
   refuseNewerFormat(newerFormat('mesh key', file, text))
   if (isHexKey(text)) return Buffer.from(text, 'hex')
-  throw new MeshKeyError(
-    { code: 'MESH_KEY_MALFORMED', file },
-    `${file} does not contain a mesh key (${2 * MESH_KEY_BYTES} hex digits)\n  hint: copy the file from another node, or create one with \`hg mesh key new\``,
-  )
+  const problem = `${file} does not contain a mesh key (${2 * MESH_KEY_BYTES} hex digits)`
+  const hint = 'copy the file from another node, or create one with `hg mesh key new`'
+  throw new MeshKeyError('MESH_KEY_MALFORMED', problem, hint)
 }
 
 /** Whether this is a mesh key in hex. */
@@ -74,24 +58,10 @@ export function isHexKey(value: unknown): value is string {
 
 const HEX_KEY = new RegExp(`^[0-9a-fA-F]{${2 * MESH_KEY_BYTES}}$`)
 
-function missing(file: string): MeshKeyError {
-  return new MeshKeyError(
-    { code: 'MESH_KEY_MISSING', file },
-    `there is no mesh key in ${file}\n  hint: create one with \`hg mesh key new\`, then copy it to every node`,
-  )
-}
-
-function behindBrokenLink(file: string, link: string): MeshKeyError {
-  return new MeshKeyError(
-    { code: 'MESH_KEY_UNREADABLE', file },
-    `the mesh key cannot be read: ${link} is a broken link\n  hint: mount or restore what it points to`,
-  )
-}
-
-function unreadable(file: string, cause: unknown): MeshKeyError {
-  return new MeshKeyError(
-    { code: 'MESH_KEY_UNREADABLE', file },
-    `the mesh key ${file} cannot be used: ${messageOf(cause)}\n  hint: check that the file belongs to the user the node runs as`,
-    { cause },
-  )
+function unusable(file: string): (cause: unknown) => never {
+  return (cause) => {
+    const hint = 'check that the file belongs to the user the node runs as'
+    const problem = `the mesh key ${file} cannot be used: ${messageOf(cause)}`
+    throw new MeshKeyError('MESH_KEY_UNREADABLE', problem, hint, { cause })
+  }
 }

@@ -31,7 +31,7 @@ export function refuseMisnamed(path: string): void {
   const found = misnamedFile(path)
   if (found === undefined) return
   throw new SettingsError(
-    { code: 'SETTINGS_FILE_BAD', source: found },
+    'SETTINGS_FILE_BAD',
     `${found} must be named ${basename(path)}`,
     'rename or remove it; editors add an extension, and the file manager may hide it',
   )

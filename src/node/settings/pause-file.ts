@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { parseJson } from '../../base/data/json.ts'
 import { fields, nullable, number, type Shaped } from '../../base/data/shape.ts'
-import { ifThere } from '../../base/files/if-there.ts'
 import { systemStateFile } from '../../base/state/saved-state.ts'
 
 /** The user's wish to take no work from others. `until` is in milliseconds since 1970, or null until `hg resume`. */
@@ -21,7 +21,7 @@ export function pauseFile(stateDirectory: string): PauseFile {
     read() {
       const bytes = file.read()
       if (bytes === undefined) return null
-      const stored: unknown = ifThere(() => JSON.parse(Buffer.from(bytes).toString()))
+      const stored = parseJson(Buffer.from(bytes).toString())
       return { until: isPause(stored) ? stored.until : null }
     },
     write: async (pause) =>

@@ -1,4 +1,4 @@
-import { link, open, readFile, rename, rm } from 'node:fs/promises'
+import { link, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { errnoOf } from '../../base/errors.ts'
 import { makeFolder } from '../../base/files/make-folder.ts'
@@ -12,13 +12,16 @@ export async function createSecretFile(random: Random, file: string, content: Ui
   makeFolder(dirname(file), 0o700)
   const temporary = `${file}.${random.hex(8)}.tmp`
   try {
-    await writeSynced(temporary, content)
-    await link(temporary, file) // Unlike rename, link never overwrites.
+    await writeFile(temporary, content, NEW_SECRET)
+      .then(() => link(temporary, file)) // Unlike rename, link never overwrites.
+      .catch((error: unknown) => {
+        if (!NO_HARD_LINKS.has(errnoOf(error))) throw error
+        return writeFile(file, content, NEW_SECRET)
+      })
     return true
   } catch (error) {
     if (errnoOf(error) === 'EEXIST') return false
-    if (!NO_HARD_LINKS.has(errnoOf(error) ?? '')) throw error
-    return await createInPlace(file, content)
+    throw error
   } finally {
     await rm(temporary, { force: true })
   }
@@ -29,7 +32,7 @@ export async function replaceSecretFile(random: Random, file: string, content: U
   makeFolder(dirname(file), 0o700)
   const temporary = `${file}.${random.hex(8)}.tmp`
   try {
-    await writeSynced(temporary, content)
+    await writeFile(temporary, content, NEW_SECRET)
     await rename(temporary, file)
   } finally {
     await rm(temporary, { force: true })
@@ -49,22 +52,5 @@ export async function readSecretFile(file: string): Promise<Uint8Array | undefin
 /** Errors of `link` on file systems without hard links (FAT, some network shares). */
 const NO_HARD_LINKS: ReadonlySet<string> = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK'])
 
-async function createInPlace(file: string, content: Uint8Array | string): Promise<boolean> {
-  try {
-    await writeSynced(file, content)
-    return true
-  } catch (error) {
-    if (errnoOf(error) === 'EEXIST') return false
-    throw error
-  }
-}
-
-async function writeSynced(file: string, content: Uint8Array | string): Promise<void> {
-  const handle = await open(file, 'wx', 0o600)
-  try {
-    await handle.writeFile(content)
-    await handle.sync() // A power failure must not leave an empty key.
-  } finally {
-    await handle.close()
-  }
-}
+/** Without `flush`, a power failure could leave an empty key. */
+const NEW_SECRET = { flag: 'wx', mode: 0o600, flush: true } as const

@@ -105,7 +105,7 @@ const UNITS: ReadonlyMap<string, number> = new Map([
   ]),
 ])
 
-const PORT_MAX = 65_535
+export const PORT_MAX = 65_535
 
 /** `HOST:PORT`, `[IPv6]:PORT` or a multiaddr over TCP. */
 function isPeerAddress(address: string): boolean {

@@ -1,4 +1,4 @@
-import type { SettingKind } from './setting-kinds.ts'
+import { onOff, type SettingKind } from './setting-kinds.ts'
 
 /** The facts about the machine that defaults depend on. */
 export interface Machine {
@@ -29,4 +29,19 @@ export interface Setting<T> {
   readonly defaultText?: string
   /** For internal use; left out of the help. */
   readonly hidden?: true
+}
+
+type Description<T> = Omit<Setting<T>, 'usage' | 'flag' | Derived> & Partial<Pick<Setting<T>, Derived>>
+type Derived = 'shape' | 'key' | 'variable'
+
+/** By default, `--cache-size SIZE` has the key `cache-size` and the variable `HG_CACHE_SIZE`. */
+export function setting<T>(usage: string, description: Description<T>): Setting<T> {
+  const flag = usage.replace(/^--(?:no-)?|[ =].*/g, '')
+  const { key = flag } = description
+  return { flag, usage, shape: 'value', key, variable: `HG_${key.toUpperCase().replaceAll('-', '_')}`, ...description }
+}
+
+/** A setting that is on or off. Its usage shows the flag that changes the default, such as `--no-mdns`. */
+export function toggle(usage: string, description: Omit<Description<boolean>, 'kind' | 'fallback'>): Setting<boolean> {
+  return setting(usage, { shape: 'switch', kind: onOff, fallback: () => usage.startsWith('--no-'), ...description })
 }

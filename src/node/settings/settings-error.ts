@@ -1,15 +1,12 @@
 import { HybridgridError } from '../../base/errors.ts'
 
-export type SettingsFailure =
-  | { readonly code: 'SETTING_BAD'; readonly source: string }
-  | { readonly code: 'SETTING_UNKNOWN'; readonly source: string }
-  | { readonly code: 'SETTINGS_FILE_BAD'; readonly source: string }
+type SettingsCode = 'SETTING_BAD' | 'SETTING_UNKNOWN' | 'SETTINGS_FILE_BAD'
 
 /** An invalid setting. The message says where it was set, and the hint what is accepted. */
-export class SettingsError extends HybridgridError<SettingsFailure> {
+export class SettingsError extends HybridgridError<{ readonly code: SettingsCode }> {
   readonly hint: string
-  constructor(reason: SettingsFailure, message: string, hint: string) {
-    super(reason, message)
+  constructor(code: SettingsCode, message: string, hint: string) {
+    super({ code }, message)
     this.hint = hint
   }
 }

@@ -1,6 +1,6 @@
 import { CACHE_TRANSFER_MAX_MS } from '../../base/limits/cache-limits.ts'
 import { COMPILE_WALL_MAX_MS, NAME_MAX_LENGTH, OVERDUE_MARGIN_MS, SLOTS_MAX } from '../../base/limits/limits.ts'
-import type { Setting } from './setting.ts'
+import { type Setting, setting, toggle } from './setting.ts'
 import {
   bucketUrl,
   compilerOptions,
@@ -8,358 +8,172 @@ import {
   hostName,
   nodeName,
   oneOf,
-  onOff,
+  PORT_MAX,
   peerAddresses,
   size,
   wholeNumber,
 } from './setting-kinds.ts'
 
 const GIB = 1024 ** 3
-const PORT_MAX = 65_535
 /** One day; a longer idle timeout is as good as none. */
 const IDLE_EXIT_MAX_MS = 86_400_000
 
 /** Every option of `hg node start`. After a change, run `node scripts/write-settings.ts`. */
 export const SETTINGS = {
-  name: setting({
-    flag: 'name',
-    usage: '--name NAME',
-    shape: 'value',
-    variable: 'HG_NAME',
-    key: 'name',
+  name: setting('--name NAME', {
     kind: nodeName,
     fallback: ({ hostname }) => nameFrom(hostname),
     help: 'The name under which this machine appears in `hg peers` and in build summaries.',
     defaultText: 'the host name',
   }),
-  slots: setting({
-    flag: 'slots',
-    usage: '--slots N',
-    shape: 'value',
-    variable: 'HG_SLOTS',
-    key: 'slots',
+  slots: setting('--slots N', {
     kind: wholeNumber(0, SLOTS_MAX),
     fallback: ({ cores }) => Math.min(cores, SLOTS_MAX),
     help: 'How many compiles this machine runs at once for other machines. It offers fewer while memory is short, and none with 0. Your own builds are limited by their `-j`, not by this setting.',
     defaultText: "the number of cores, or the container's CPU quota",
   }),
-  workOnBattery: setting({
-    flag: 'work-on-battery',
-    usage: '--work-on-battery',
-    shape: 'switch',
-    variable: 'HG_WORK_ON_BATTERY',
-    key: 'work-on-battery',
-    kind: onOff,
-    fallback: () => false,
+  workOnBattery: toggle('--work-on-battery', {
     help: 'Compile for other machines, and preprocess on idle cores, even while this one runs on battery.',
   }),
-  idlePreprocessing: setting({
-    flag: 'idle-preprocessing',
-    usage: '--no-idle-preprocessing',
-    shape: 'switch',
-    variable: 'HG_IDLE_PREPROCESSING',
-    key: 'idle-preprocessing',
-    kind: onOff,
-    fallback: () => true,
+  idlePreprocessing: toggle('--no-idle-preprocessing', {
     help: 'Do not preprocess compiled sources on idle cores. Some [changes without effect](cache.md#changes-that-cost-no-compile) then cost a compile.',
   }),
-  port: setting({
-    flag: 'port',
-    usage: '--port PORT',
-    shape: 'value',
-    variable: 'HG_PORT',
-    key: 'port',
+  port: setting('--port PORT', {
     kind: wholeNumber(0, PORT_MAX),
     fallback: () => 9000,
     help: 'The TCP port on which other nodes connect to this one. With 0, or if the default port is taken, the node picks a free one.',
   }),
-  httpPort: setting({
-    flag: 'http-port',
-    usage: '--http-port PORT',
-    shape: 'value',
-    variable: 'HG_HTTP_PORT',
-    key: 'http-port',
+  httpPort: setting('--http-port PORT', {
     kind: wholeNumber(0, PORT_MAX),
     fallback: () => 8080,
     help: 'The port of the [status page and the metrics](watching.md). With 0, or if the default port is taken, the node picks a free one.',
   }),
-  httpHost: setting({
-    flag: 'http-host',
-    usage: '--http-host ADDRESS',
-    shape: 'value',
-    variable: 'HG_HTTP_HOST',
-    key: 'http-host',
+  httpHost: setting('--http-host ADDRESS', {
     kind: hostName,
     fallback: () => '127.0.0.1',
     help: 'The address on which the status page listens. The default admits only this machine; with `0.0.0.0`, other machines see the list of machines and the metrics, and [with your token](access.md#the-http-port) also the builds.',
   }),
-  peers: setting({
-    flag: 'peer',
-    usage: '--peer ADDRESS',
+  peers: setting('--peer ADDRESS', {
     shape: 'repeated',
-    variable: 'HG_PEERS',
     key: 'peers',
     kind: peerAddresses,
     fallback: () => [],
     help: 'The address of another node, as `HOST:PORT` or a multiaddr, for networks [without multicast](usage.md#without-multicast). One is enough to find the whole mesh. To give several, repeat the flag, separate them with commas in the variable, or write a list in the file.',
     defaultText: 'none',
   }),
-  mdns: setting({
-    flag: 'mdns',
-    usage: '--no-mdns',
-    shape: 'switch',
-    variable: 'HG_MDNS',
-    key: 'mdns',
-    kind: onOff,
-    fallback: () => true,
+  mdns: toggle('--no-mdns', {
     help: 'Do not look for other nodes on the local network by multicast DNS. Name another node with `--peer` instead.',
   }),
-  meshKey: setting({
-    flag: 'mesh-key',
-    usage: '--mesh-key FILE',
-    shape: 'value',
-    variable: 'HG_MESH_KEY',
-    key: 'mesh-key',
+  meshKey: setting('--mesh-key FILE', {
     kind: file,
     fallback: () => undefined,
     help: 'The file that holds the [mesh key](usage.md#supplying-a-key). A node works only with nodes that have the same key.',
     defaultText: '`mesh.key` in the state directory if it exists, or else an automatic key',
   }),
-  cacheSize: setting({
-    flag: 'cache-size',
-    usage: '--cache-size SIZE',
-    shape: 'value',
-    variable: 'HG_CACHE_SIZE',
-    key: 'cache-size',
+  cacheSize: setting('--cache-size SIZE', {
     kind: size,
     fallback: ({ stateInTmp }) => (stateInTmp ? GIB / 4 : 5 * GIB),
     help: 'How much disk space the [cache](cache.md) of compile results may use. Write a size such as `500M` or `20G`; a plain number means bytes, and less than `1M` gets a warning.',
   }),
-  cacheRemote: setting({
-    flag: 'cache-remote',
-    usage: '--cache-remote URL',
-    shape: 'value',
-    variable: 'HG_CACHE_REMOTE',
-    key: 'cache-remote',
+  cacheRemote: setting('--cache-remote URL', {
     kind: bucketUrl,
     fallback: () => undefined,
     help: 'A bucket in [S3-compatible storage](storage.md), as `s3://BUCKET` or `s3://BUCKET/PREFIX`, where the node also keeps results. They then outlive the machines, which is useful in CI.',
     defaultText: 'none',
   }),
-  cacheRemoteMode: setting({
-    flag: 'cache-remote-mode',
-    usage: '--cache-remote-mode MODE',
-    shape: 'value',
-    variable: 'HG_CACHE_REMOTE_MODE',
-    key: 'cache-remote-mode',
+  cacheRemoteMode: setting('--cache-remote-mode MODE', {
     kind: oneOf('read-write', 'read-only'),
     fallback: () => 'read-write' as const,
     help: 'Whether the node also uploads its results to that bucket (`read-write`) or only downloads from it (`read-only`).',
   }),
-  toolchainSize: setting({
-    flag: 'toolchain-size',
-    usage: '--toolchain-size SIZE',
-    shape: 'value',
-    variable: 'HG_TOOLCHAIN_SIZE',
-    key: 'toolchain-size',
+  toolchainSize: setting('--toolchain-size SIZE', {
     kind: size,
     fallback: ({ stateInTmp }) => (stateInTmp ? GIB / 2 : 2 * GIB),
     help: 'How much disk space this machine may use for [compilers that it fetches](usage.md#peers-without-your-compiler) from other machines. With 0 it fetches none.',
   }),
-  shipToolchains: setting({
-    flag: 'ship-toolchains',
-    usage: '--no-ship-toolchains',
-    shape: 'switch',
-    variable: 'HG_SHIP_TOOLCHAINS',
-    key: 'ship-toolchains',
-    kind: onOff,
-    fallback: () => true,
+  shipToolchains: toggle('--no-ship-toolchains', {
     help: 'Do not let machines with your mesh key fetch a copy of your compiler. Its licence may forbid that.',
   }),
-  shipCuda: setting({
-    flag: 'ship-cuda',
-    usage: '--ship-cuda',
-    shape: 'switch',
-    variable: 'HG_SHIP_CUDA',
-    key: 'ship-cuda',
-    kind: onOff,
-    fallback: () => false,
+  shipCuda: toggle('--ship-cuda', {
     help: 'Let machines with your mesh key fetch the programs of your [CUDA toolkit](cuda.md#peers-without-the-toolkit). Check first that NVIDIA’s licence allows you that.',
   }),
-  sharedDebugInfo: setting({
-    flag: 'shared-debug-info',
-    usage: '--shared-debug-info',
-    shape: 'switch',
-    variable: 'HG_SHARED_DEBUG_INFO',
-    key: 'shared-debug-info',
-    kind: onOff,
-    fallback: () => false,
+  sharedDebugInfo: toggle('--shared-debug-info', {
     help: 'Reuse an object with debug information in [another directory](cache.md#other-directories-and-machines) than the one where it was compiled. You get more cache hits, but a debugger looks for the sources in the original directory.',
   }),
-  compatible: setting({
-    flag: 'compatible',
-    usage: '--compatible',
-    shape: 'switch',
+  compatible: toggle('--compatible', {
     // Not HG_COMPATIBLE: a node that `hgbuild --compatible` starts inherits that, and later builds have not opted in.
     variable: 'HG_ALWAYS_COMPATIBLE',
-    key: 'compatible',
-    kind: onOff,
-    fallback: () => false,
     help: 'Run every build on this machine as if you had typed `hgbuild --compatible`. Such builds also use [other builds of your clang](compatible.md), so their objects may differ from local ones.',
   }),
-  incremental: setting({
-    flag: 'incremental',
-    usage: '--incremental',
-    shape: 'switch',
+  incremental: toggle('--incremental', {
     // Not HG_INCREMENTAL, for the same reason.
     variable: 'HG_ALWAYS_INCREMENTAL',
-    key: 'incremental',
-    kind: onOff,
-    fallback: () => false,
     help: 'Run every build on this machine as if you had typed `hgbuild --incremental`. An edited source is then compiled [without parsing its headers again](incremental.md).',
   }),
-  incrementalMemory: setting({
-    flag: 'incremental-memory',
-    usage: '--incremental-memory SIZE',
-    shape: 'value',
-    variable: 'HG_INCREMENTAL_MEMORY',
-    key: 'incremental-memory',
+  incrementalMemory: setting('--incremental-memory SIZE', {
     kind: size,
     fallback: ({ memoryBytes = 10 * GIB }) => Math.floor(memoryBytes / 10 / 1024 ** 2) * 1024 ** 2,
     help: 'How much memory the [paused compilers](incremental.md) of `--incremental` may take together.',
     defaultText: "a tenth of the machine's memory",
   }),
-  safeOptions: setting({
-    flag: 'safe-options',
-    usage: '--safe-options=LIST',
-    shape: 'value',
-    variable: 'HG_SAFE_OPTIONS',
-    key: 'safe-options',
+  safeOptions: setting('--safe-options=LIST', {
     kind: compilerOptions,
     fallback: () => [],
     help: 'Options of gcc and clang that hybridgrid does not know, and [for which you vouch](compiler-support.md#vouching-for-an-option). Separate them with semicolons.',
     defaultText: 'none',
   }),
-  runUnlistedOptions: setting({
-    flag: 'run-unlisted-options',
-    usage: '--no-run-unlisted-options',
-    shape: 'switch',
-    variable: 'HG_RUN_UNLISTED_OPTIONS',
-    key: 'run-unlisted-options',
-    kind: onOff,
-    fallback: () => true,
+  runUnlistedOptions: toggle('--no-run-unlisted-options', {
     help: 'Do not run compiles with options that hybridgrid does not know for machines with your mesh key. The options in your own `safe-options` are still accepted.',
   }),
-  cacheHttp: setting({
-    flag: 'cache-http',
-    usage: '--cache-http WHO',
-    shape: 'value',
-    variable: 'HG_CACHE_HTTP',
-    key: 'cache-http',
+  cacheHttp: setting('--cache-http WHO', {
     kind: oneOf('user', 'loopback', 'any', 'off'),
     fallback: () => 'user' as const,
     help: "Who may use the mesh as a [remote cache for ccache, sccache or Bazel](gateway.md): `user` means the node's user and whoever has its token, `loopback` means every user of this machine, `any` means everyone who can reach the status page's port, and `off` means nobody.",
   }),
-  ahead: setting({
-    flag: 'ahead',
-    usage: '--ahead WHERE',
-    shape: 'value',
-    variable: 'HG_AHEAD',
-    key: 'ahead',
+  ahead: setting('--ahead WHERE', {
     kind: oneOf('peers', 'all', 'off'),
     fallback: () => 'peers' as const,
     help: "Where files are [compiled before a build asks for them](look-ahead.md#compiling-on-save): `peers` compiles saved files only on other machines, and `all` also on this machine's idle cores. `off` also stops [looking ahead](look-ahead.md) during a build.",
   }),
-  sampling: setting({
-    flag: 'sampling',
-    usage: '--no-sampling',
-    shape: 'switch',
-    variable: 'HG_SAMPLING',
-    key: 'sampling',
-    kind: onOff,
-    fallback: () => true,
+  sampling: toggle('--no-sampling', {
     help: "Do not [repeat a few of the other machines' compiles](cache.md#checking-results) between builds. By default the node does so, to find a machine that returns wrong objects.",
   }),
-  coordinatorRole: setting({
-    flag: 'coordinator-role',
-    usage: '--coordinator-role',
-    shape: 'switch',
-    variable: 'HG_COORDINATOR_ROLE',
-    key: 'coordinator-role',
-    kind: onOff,
-    fallback: () => false,
+  coordinatorRole: toggle('--coordinator-role', {
     help: 'Prefer this node as the coordinator, the node that serves the status of the whole mesh. No compile depends on the coordinator.',
   }),
-  logLevel: setting({
-    flag: 'log-level',
-    usage: '--log-level LEVEL',
-    shape: 'value',
-    variable: 'HG_LOG_LEVEL',
-    key: 'log-level',
+  logLevel: setting('--log-level LEVEL', {
     kind: oneOf('debug', 'info', 'warn'),
     fallback: () => 'info' as const,
     help: 'How much goes into the log that `hg node logs` shows: `debug`, `info` or `warn`.',
   }),
-  trees: setting({
-    flag: 'trees',
-    usage: '--no-trees',
-    shape: 'switch',
-    variable: 'HG_TREES',
-    key: 'trees',
-    kind: onOff,
-    fallback: () => true,
+  trees: toggle('--no-trees', {
     help: 'accept only preprocessed source from peers, not input trees',
     hidden: true,
   }),
-  launcherHits: setting({
-    flag: 'launcher-hits',
-    usage: '--launcher-hits WHEN',
-    shape: 'value',
-    variable: 'HG_LAUNCHER_HITS',
-    key: 'launcher-hits',
+  launcherHits: setting('--launcher-hits WHEN', {
     kind: oneOf('on', 'off', 'check'),
     fallback: () => 'on' as const,
     help: 'Whether [repeated cache hits](cache.md#repeated-hits) are served without waiting for the node. With `check`, the node confirms each of them first, and a call fails if the two answers differ.',
   }),
-  overdueMarginMs: setting({
-    flag: 'overdue-margin-ms',
-    usage: '--overdue-margin-ms MS',
-    shape: 'value',
-    variable: 'HG_OVERDUE_MARGIN_MS',
-    key: 'overdue-margin-ms',
+  overdueMarginMs: setting('--overdue-margin-ms MS', {
     kind: wholeNumber(1, COMPILE_WALL_MAX_MS),
     fallback: () => OVERDUE_MARGIN_MS,
     help: 'extra time that a peer gets for a compile before it is also started elsewhere',
     hidden: true,
   }),
-  lookupGraceMs: setting({
-    flag: 'lookup-grace-ms',
-    usage: '--lookup-grace-ms MS',
-    shape: 'value',
-    variable: 'HG_LOOKUP_GRACE_MS',
-    key: 'lookup-grace-ms',
+  lookupGraceMs: setting('--lookup-grace-ms MS', {
     kind: wholeNumber(0, CACHE_TRANSFER_MAX_MS),
     fallback: () => 0,
     help: 'extra time that a peer or the storage gets to answer a cache lookup',
     hidden: true,
   }),
-  fixedLoad: setting({
-    flag: 'fixed-load',
-    usage: '--fixed-load CORES',
-    shape: 'value',
-    variable: 'HG_FIXED_LOAD',
-    key: 'fixed-load',
+  fixedLoad: setting('--fixed-load CORES', {
     kind: wholeNumber(0, SLOTS_MAX),
     fallback: (): number | undefined => undefined,
     help: 'assume that other programs use this many cores, and that no compile is slowed down, instead of measuring',
     hidden: true,
   }),
-  idleExitMs: setting({
-    flag: 'idle-exit-ms',
-    usage: '--idle-exit-ms MS',
-    shape: 'value',
-    variable: 'HG_IDLE_EXIT_MS',
-    key: 'idle-exit-ms',
+  idleExitMs: setting('--idle-exit-ms MS', {
     kind: wholeNumber(0, IDLE_EXIT_MAX_MS),
     fallback: () => 0,
     help: 'stop after this long without work; 0 never stops (nodes that `hgbuild` starts stop after 15 minutes)',
@@ -379,10 +193,6 @@ export const NAMED_SETTINGS: readonly NamedSetting[] = (Object.keys(SETTINGS) as
 /** The resolved value of every setting. */
 export type Settings = {
   readonly [Name in SettingName]: (typeof SETTINGS)[Name] extends Setting<infer T> ? T : never
-}
-
-function setting<T>(described: Setting<T>): Setting<T> {
-  return described
 }
 
 /** Derives a valid node name from a host name, without its domain. */

@@ -6,7 +6,7 @@ import type { Machine, Setting } from './setting.ts'
 import { SettingsError } from './settings-error.ts'
 import { NAMED_SETTINGS, type NamedSetting, type Settings } from './settings-table.ts'
 import { newerFormat, refuseNewerFormat } from './stored-formats.ts'
-import { ENCODING_HINT, tomlHint } from './toml-hint.ts'
+import { ENCODING_HINT } from './text-file.ts'
 
 /** The sources of settings, in order of precedence. */
 export interface SettingsSources {
@@ -46,7 +46,7 @@ export function settingNamed(key: string, source: string = key): NamedSetting {
   const keys = NAMED_SETTINGS.map(([, setting]) => setting.key)
   const meant = nearest(key, keys)
   throw new SettingsError(
-    { code: 'SETTING_UNKNOWN', source },
+    'SETTING_UNKNOWN',
     `${source} is not a setting`,
     meant === undefined ? `the settings are ${keys.join(', ')}` : `did you mean ${meant}?`,
   )
@@ -81,13 +81,13 @@ export function parseValue(setting: Setting<unknown>, { source, folder, value }:
   const parsed = setting.kind.parse(value, { folder })
   if (parsed !== undefined) return parsed
   throw new SettingsError(
-    { code: 'SETTING_BAD', source },
+    'SETTING_BAD',
     value === '' ? `${source} has no value` : `${source} cannot be ${shown(value)}`,
     `it takes ${setting.kind.accepts}`,
   )
 }
 
-function readTable({ path, text }: { readonly path: string; readonly text: string }): Record<string, unknown> {
+function readTable({ path, text }: NonNullable<SettingsSources['file']>): Record<string, unknown> {
   refuseNewerFormat(newerFormat('settings file', path, text))
   let table: Record<string, unknown>
   try {
@@ -96,7 +96,7 @@ function readTable({ path, text }: { readonly path: string; readonly text: strin
     if (!(error instanceof TomlError)) throw error
     const source = `${basename(path)} line ${error.line}`
     throw new SettingsError(
-      { code: 'SETTINGS_FILE_BAD', source },
+      'SETTINGS_FILE_BAD',
       `${source}: ${error.message.split('\n')[0]}`,
       tomlHint(text.split('\n')[error.line - 1] ?? '') ?? `${path} must be TOML: one \`key = value\` per line`,
     )
@@ -104,11 +104,11 @@ function readTable({ path, text }: { readonly path: string; readonly text: strin
   for (const [key, value] of Object.entries(table)) {
     const source = `${basename(path)}${lineOf(text, key)}: ${key}`
     if (typeof value === 'string' && value.includes('\ufffd')) {
-      throw new SettingsError({ code: 'SETTINGS_FILE_BAD', source }, `${source} is not UTF-8`, ENCODING_HINT)
+      throw new SettingsError('SETTINGS_FILE_BAD', `${source} is not UTF-8`, ENCODING_HINT)
     }
     if (new RegExp(`^\\s*\\[+\\s*${RegExp.escape(key)}\\s*[.\\]]`, 'm').test(text)) {
       const hint = 'this file has no sections: remove that line, and keep the settings below it'
-      throw new SettingsError({ code: 'SETTING_UNKNOWN', source }, `${source} is not a setting`, hint)
+      throw new SettingsError('SETTING_UNKNOWN', `${source} is not a setting`, hint)
     }
     if (key !== 'format') settingNamed(key, source)
   }
@@ -123,7 +123,7 @@ function refuseMistypedVariables(env: SettingsSources['env']): void {
     const meant = nearest(variable, variables, 1)
     if (meant === undefined) continue
     throw new SettingsError(
-      { code: 'SETTING_UNKNOWN', source: variable },
+      'SETTING_UNKNOWN',
       `${variable} in the environment is not a setting`,
       `did you mean ${meant}?`,
     )
@@ -146,4 +146,26 @@ function nonEmpty(value: unknown): unknown {
 function shown(value: unknown): string {
   if (typeof value === 'string' && /:\/\/.*[@?]/s.test(value)) return 'this URL'
   return typeof value === 'string' ? `'${value}'` : (JSON.stringify(value) ?? String(value))
+}
+
+const QUOTES = /^["'\u2018\u2019\u201c-\u201e]|["'\u2018\u2019\u201c-\u201e]$/g
+
+/** Suggests a fix for common TOML mistakes: missing or typographic quotes, backslashes, `:` for `=`. */
+function tomlHint(line: string): string | undefined {
+  if (line.includes('\ufffd')) return ENCODING_HINT
+  const [, key, written] = /^\s*([\w-]+)\s*[=:]\s*(\S.*?)(?:\s+#.*)?\s*$/.exec(line) ?? []
+  if (key === undefined || written === undefined || written === '[') return undefined
+  const items = /^\[(.*)\]$/.exec(written)?.[1]?.split(',')
+  const value = items === undefined ? literal(written) : `[${items.map(literal).join(', ')}]`
+  const isPlain = /^[^:]*=/.test(line) && !/[^\S \t]/.test(line) // A line copied from a web page may have no-break spaces.
+  if (value === written && isPlain) return undefined // The fault is elsewhere, such as a repeated key.
+  return `write it as ${key} = ${value}`
+}
+
+function literal(written: string): string {
+  const trimmed = written.trim()
+  if (/^(?:true|false|0|[1-9]\d*|"[^"\\]*"|'[^']*')$/.test(trimmed)) return trimmed
+  const text = trimmed.replace(QUOTES, '')
+  // Single quotes keep the backslashes of a Windows path.
+  return text.includes('\\') && !text.includes("'") ? `'${text}'` : JSON.stringify(text)
 }

@@ -18,18 +18,12 @@ export function identityFile(
   machine: string | undefined,
 ): string {
   if (machine === undefined) return join(stateDirectory, 'identity.key')
-  if (stateDirectory === known) own(stateDirectory, machine)
+  // This fails if another machine owns it, or if the disk is full. The next start then tries again.
+  if (stateDirectory === known)
+    ifThere(() => writeFileSync(join(known, OWNER), `${machine}\n`, { flag: 'wx', mode: 0o600 }))
   return ownerOf(known) === machine || !isWritable(known)
     ? join(stateDirectory, 'identity.key')
     : join(known, `identity-${machine}.key`)
-}
-
-function own(folder: string, machine: string): void {
-  try {
-    writeFileSync(join(folder, OWNER), `${machine}\n`, { flag: 'wx', mode: 0o600 })
-  } catch {
-    // Another machine owns it, or the disk is full and the next start tries again.
-  }
 }
 
 const OWNER = 'machine'

@@ -23,14 +23,9 @@ function markOf(folder: string): string | undefined {
   return ifThere(() => readFileSync(join(folder, 'format'), 'utf8'))
 }
 
-export type FormatFailure = { readonly code: 'FORMAT_LATER' }
-
-/** Stored data was written by a newer version. */
-class FormatError extends HybridgridError<FormatFailure> {}
-
 /** Throws the message from `newerFormat` or `newerDirectoryFormat`, if there is one. */
 export function refuseNewerFormat(later: string | undefined): void {
   if (later === undefined) return
   const hint = 'use the newer version, or set HG_HOME to another state directory'
-  throw new FormatError({ code: 'FORMAT_LATER' }, `${later}\n  hint: ${hint}`)
+  throw new HybridgridError({ code: 'FORMAT_LATER' }, `${later}\n  hint: ${hint}`)
 }

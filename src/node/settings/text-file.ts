@@ -7,14 +7,12 @@ import { SettingsError } from './settings-error.ts'
  */
 export function decodeTextFile(path: string, bytes: Uint8Array): string {
   const text = new TextDecoder(encodingOf(bytes)).decode(bytes) // Drops the byte order mark.
-  if (text.includes('\0')) {
-    throw new SettingsError(
-      { code: 'SETTINGS_FILE_BAD', source: path },
-      `${path} is not text in UTF-8, or in UTF-16 with a byte order mark: it has another encoding, or mixes the two`,
-      'save it as UTF-8; `>>` in Windows PowerShell appends UTF-16 to any file',
-    )
-  }
-  return text.replace(/\r\n?/g, '\n')
+  if (!text.includes('\0')) return text.replace(/\r\n?/g, '\n')
+  throw new SettingsError(
+    'SETTINGS_FILE_BAD',
+    `${path} is not text in UTF-8, or in UTF-16 with a byte order mark: it has another encoding, or mixes the two`,
+    'save it as UTF-8; `>>` in Windows PowerShell appends UTF-16 to any file',
+  )
 }
 
 /** Goes by the byte order mark. */
@@ -23,3 +21,5 @@ function encodingOf([first, second]: Uint8Array): string {
   if (first === 0xfe && second === 0xff) return 'utf-16be'
   return 'utf-8'
 }
+
+export const ENCODING_HINT = 'the file is not in the UTF-8 encoding; save it as UTF-8'

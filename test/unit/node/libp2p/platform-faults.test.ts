@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { NetworkInterfaceInfo } from 'node:os'
 import { test } from 'node:test'
-import { sendFault } from '../../../../src/node/libp2p/discovery-probe.ts'
+import { sendFault } from '../../../../src/node/libp2p/discovery.ts'
 import { mdnsInterfaces } from '../../../../src/node/libp2p/mdns-interfaces.ts'
 import { asMeshStartError } from '../../../../src/node/libp2p/mesh-start-error.ts'
 import { PeerConnector, type PeerConnectorComponents } from '../../../../src/node/libp2p/peer-connector.ts'

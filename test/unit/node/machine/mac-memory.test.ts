@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { macFreeBytes } from '../../../../src/node/machine/mac-memory.ts'
+import { macFreeBytes } from '../../../../src/node/machine/machine-memory.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
 const VM_STAT = `Mach Virtual Memory Statistics: (page size of 16384 bytes)
