@@ -30,11 +30,13 @@ export function buildSearchPath(parts: SearchPathParts, identityOf: FolderIdenti
   // A directory may be searched both for headers and for frameworks.
   const identity = ({ path, framework }: SearchFolder) => `${framework} ${identities.get(path)}`
   const exists = ({ path }: SearchFolder) => identities.get(path) !== undefined
+  const unique = (chain: readonly SearchFolder[]) =>
+    [...Map.groupBy(chain.filter(exists), identity).values()].flatMap(([first]) => first ?? [])
 
-  const systemChain = unique(system.filter(exists), identity)
+  const systemChain = unique(system)
   const systems = new Set(systemChain.map(identity))
-  const bracketChain = unique(bracket.filter(exists), identity).filter((folder) => !systems.has(identity(folder)))
-  const quoteChain = unique(quote.filter(exists), identity).filter(
+  const bracketChain = unique(bracket).filter((folder) => !systems.has(identity(folder)))
+  const quoteChain = unique(quote).filter(
     (folder) => !FAMILIES[parts.family].includes.dropsSystemQuoteFolders || !systems.has(identity(folder)),
   )
   const folders = [...quoteChain, ...bracketChain, ...systemChain]
@@ -46,19 +48,15 @@ export function buildSearchPath(parts: SearchPathParts, identityOf: FolderIdenti
   return keyedSearchPath({ folders, bracketStart: quoteChain.length, systemStart, embedFolders, absent })
 }
 
-interface Chains {
-  readonly quote: readonly SearchFolder[]
-  readonly bracket: readonly SearchFolder[]
-  readonly system: readonly SearchFolder[]
-}
-
-function chainsOf({ family, cwd, options, defaults, environment }: SearchPathParts): Chains | undefined {
+function chainsOf({ family, cwd, options, defaults, environment }: SearchPathParts) {
+  const { searchesFrameworks, sysrootPrefixes, searchesPrefixedLast: isLast } = FAMILIES[family].includes
   const hasFrameworks = options.frameworks.length + options.systemFrameworks.length > 0
-  if (hasFrameworks && !FAMILIES[family].includes.searchesFrameworks) return undefined
+  if (hasFrameworks && !searchesFrameworks) return undefined
   let isSupported = options.unsupported === undefined
   const given = (kind: 'bracket' | 'other', paths: readonly string[]): readonly SearchFolder[] =>
     paths.flatMap((path) => {
-      const length = sysrootMark(family, kind, path)
+      // The prefix that stands for the sysroot.
+      const length = sysrootPrefixes[kind].find((prefix) => path.startsWith(prefix))?.length ?? 0
       // A compiler does not report its built-in sysroot.
       if (length > 0 && options.sysroot === undefined) isSupported = false
       const rooted = length === 0 ? path : (options.sysroot ?? '') + path.slice(length)
@@ -71,7 +69,6 @@ function chainsOf({ family, cwd, options, defaults, environment }: SearchPathPar
   const byDefault = defaults.system.map(({ path, framework }) => ({ path: folderPath(cwd, path), framework }))
   const { bracket: implicit = [] } = defaults
   const added = implicit.includes(CPATH_MARK) ? implicit : [CPATH_MARK, ...implicit]
-  const { searchesPrefixedLast: isLast } = FAMILIES[family].includes
   const prefixedAt = (at: number) =>
     isLast ? [] : options.prefixedSystem.filter(({ position }) => position === at).map(({ path }) => path)
   const chains = {
@@ -96,25 +93,7 @@ function chainsOf({ family, cwd, options, defaults, environment }: SearchPathPar
   return isSupported ? chains : undefined
 }
 
-/** The length of the prefix of `path` that stands for the sysroot; 0 if there is none. */
-function sysrootMark(family: CompilerFamily, kind: 'bracket' | 'other', path: string): number {
-  return FAMILIES[family].includes.sysrootPrefixes[kind].find((prefix) => path.startsWith(prefix))?.length ?? 0
-}
-
 function folderPath(cwd: string, path: string): string {
   const absolute = absolutePath(cwd, path)
   return absolute.length > 1 ? absolute.replace(/\/\.?$/, '') || '/' : absolute
-}
-
-function unique(
-  folders: readonly SearchFolder[],
-  identity: (folder: SearchFolder) => string | undefined,
-): readonly SearchFolder[] {
-  const seen = new Set<string | undefined>()
-  return folders.filter((folder) => {
-    const found = identity(folder)
-    if (seen.has(found)) return false
-    seen.add(found)
-    return true
-  })
 }

@@ -1,7 +1,6 @@
 import { absolutePath } from '../../../base/paths/file-name.ts'
 import { isAmongDrives, UNKNOWN_DRIVE } from '../../../base/paths/windows-path.ts'
 import type { SearchStart } from './directive-scan.ts'
-import { frameworkHeaders } from './frameworks.ts'
 import type { SearchFolder, SearchPath } from './search-path.ts'
 
 /** The including file, which determines where `"x"` and `#include_next` start searching. */
@@ -102,4 +101,12 @@ function along({ folders }: SearchPath, from: number, name: string): readonly In
 function inSearchFolder({ path, framework }: SearchFolder, name: string, index: number): readonly IncludeCandidate[] {
   if (!framework) return [{ folder: path, name, index }]
   return frameworkHeaders(path, name).map((place) => ({ ...place, index }))
+}
+
+/** The directories in which `<Name/x.h>` may be, given a directory of frameworks, and the header's name in them. */
+export function frameworkHeaders(folder: string, name: string): readonly Omit<IncludeCandidate, 'index'>[] {
+  const slash = name.indexOf('/')
+  if (slash <= 0) return []
+  const bundle = `${folder}/${name.slice(0, slash)}.framework`
+  return ['Headers', 'PrivateHeaders'].map((part) => ({ folder: `${bundle}/${part}`, name: name.slice(slash + 1) }))
 }

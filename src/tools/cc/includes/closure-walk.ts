@@ -11,7 +11,7 @@ import { FAMILIES } from '../families/families.ts'
 import type { Includer } from './candidates.ts'
 import type { ComputedRequest, DirectiveScan, IncludeRequest, WatchedMacro } from './directive-scan.ts'
 import { FrameworkSearch } from './framework-search.ts'
-import type { ClosureRequest, IncludeClosure, UnresolvedReason } from './include-closure.ts'
+import type { ClosureRequest, IncludeClosure, SearchingWalk, UnresolvedReason } from './include-closure.ts'
 import type { IncludeGraph, IncludeNode, RelativeName, Resolution } from './include-graph.ts'
 import { IncluderSearch } from './includer-search.ts'
 import type { ScanLarge } from './large-scans.ts'
@@ -43,25 +43,24 @@ export interface PendingInclude {
 }
 
 /** One traversal of the include graph, from a source through everything that it may include. */
-export class ClosureWalk {
-  readonly #files: PathTable
+export class ClosureWalk implements SearchingWalk {
+  readonly files: PathTable
+  readonly request: ClosureRequest
+  readonly #components: ClosureWalkComponents
   readonly #graph: IncludeGraph
-  readonly #scanLarge: ScanLarge | undefined
-  readonly #scanAhead: ScanHelper | undefined
-  readonly #skipped: readonly string[]
-  readonly #request: ClosureRequest
   /** Marks the objects that this traversal has visited, which is cheaper than a visited set. */
   readonly #mark: number
   readonly #found: FileEntry[] = []
-  readonly #texts: FileEntry[] = []
   readonly #missing: FileEntry[] = []
   /** Files at which a lookup needed a directory. They get no mark, because they may be headers too. */
   readonly #nonFolders = new Set<FileEntry>()
-  readonly #precompiled: PrecompiledSearch
+  readonly #precompiled = new PrecompiledSearch(this)
   readonly #stack: IncludeNode[] = []
-  readonly #frameworks: FrameworkSearch
+  readonly #frameworks = new FrameworkSearch(this)
   readonly #includers: IncluderSearch | undefined
   readonly #absoluteLookups = new Set<string>()
+  /** The files that were read as source. */
+  readonly texts: FileEntry[] = []
   /** The files that a lookup has found without reading them as source. */
   readonly probed: FileEntry[] = []
   readonly computed: PendingInclude[] = []
@@ -84,27 +83,19 @@ export class ClosureWalk {
   readonly #naming = { namesFiles: false, namesFunctions: false, marksSystem: false, includesByPath: false }
   readonly #lines = { linePaths: [] as string[], computesLinePath: false }
 
-  constructor(
-    { files, graph, scanLarge, scanAhead, skipped }: ClosureWalkComponents,
-    request: ClosureRequest,
-    mark: number,
-  ) {
-    this.#files = files
-    this.#graph = graph
-    this.#scanLarge = scanLarge
-    this.#scanAhead = scanAhead
-    this.#skipped = skipped
-    this.#request = request
-    this.#mark = mark
-    this.#precompiled = new PrecompiledSearch({ files, walk: this }, request)
-    this.#frameworks = new FrameworkSearch({ files, walk: this }, request)
-    this.#includers = request.searchesIncluders ? new IncluderSearch({ files, walk: this }, request) : undefined
+  constructor(components: ClosureWalkComponents, request: ClosureRequest) {
+    this.files = components.files
+    this.request = request
+    this.#components = components
+    this.#graph = components.graph
+    this.#mark = components.files.newMark()
+    this.#includers = request.searchesIncluders ? new IncluderSearch(this) : undefined
   }
 
   /** Visits the source, the forced includes and everything that they include. */
   begin(): void {
-    const { family, source, cwd, forcedIncludes, pass } = this.#request
-    const entry = this.#files.lookup(absolutePath(cwd, source), pass)
+    const { family, source, cwd, forcedIncludes, pass } = this.request
+    const entry = this.files.lookup(absolutePath(cwd, source), pass)
     if (entry.state !== 'file') {
       this.giveUp('unreadable', entry.path)
       return
@@ -118,7 +109,7 @@ export class ClosureWalk {
     const { replacesFirstInclude } = FAMILIES[family].precompiled
     if (replacesFirstInclude) {
       // The source itself and the implicit include may be precompiled, too.
-      this.#precompiled.add([this.#files.entry(`${entry.path}.gch`)])
+      this.#precompiled.add([this.files.entry(`${entry.path}.gch`)])
       this.#precompiledFor(implicit)
     }
     for (const name of forcedIncludes) {
@@ -126,7 +117,7 @@ export class ClosureWalk {
       this.#precompiledFor(resolution)
       this.#take(this.#precompiled.withoutProgram(resolution))
     }
-    for (const name of this.#request.probed ?? []) this.takePath(name, 'presence')
+    for (const name of this.request.probed ?? []) this.takePath(name, 'presence')
     this.#walk()
     // A precompiled header counts only where it is included first.
     if (replacesFirstInclude && forcedIncludes.length === 0)
@@ -135,7 +126,7 @@ export class ClosureWalk {
   }
 
   follow(includer: Includer, request: IncludeRequest): void {
-    const { family, forcedIncludes, pass } = this.#request
+    const { family, forcedIncludes, pass } = this.request
     const resolution = this.#graph.resolve(includer, request, pass)
     // A computed include may also be the first include.
     const mayBeFirst = FAMILIES[family].precompiled.replacesFirstInclude && forcedIncludes.length === 0
@@ -156,12 +147,7 @@ export class ClosureWalk {
 
   /** Grows with each lookup that adds something, also if it only reads a file that was known to be present. */
   get progress(): number {
-    return this.#found.length + this.#missing.length + this.#texts.length
-  }
-
-  /** The files that were read as source. */
-  texts(): readonly FileEntry[] {
-    return this.#texts
+    return this.#found.length + this.#missing.length + this.texts.length
   }
 
   done(): Omit<IncludeClosure, 'reported'> {
@@ -201,19 +187,19 @@ export class ClosureWalk {
   }
 
   takePath(name: string, purpose: IncludeRequest['purpose']): void {
-    const { cwd, pass } = this.#request
+    const { cwd, pass } = this.request
     this.#take(this.#graph.resolve({ folder: cwd, index: -1, cwd }, { start: 'angle', purpose, name }, pass))
   }
 
   #walkIncludes(): void {
-    const { pass } = this.#request
+    const { pass } = this.request
     for (let node = this.#stack.pop(); node !== undefined && this.resolved; node = this.#stack.pop()) {
       // Headers that include each other through `..` have infinitely many paths, but each is followed only once.
       const location = this.#graph.location(node)
       if (location.mark === this.#mark) continue
       location.mark = this.#mark
       if (!this.#graph.isOpen(node) && !this.#open(node)) continue
-      this.#texts.push(node.entry)
+      this.texts.push(node.entry)
       this.#includers?.opened(node.entry)
       if (!node.isOrdinary && node.scan !== undefined) this.#noteFindings(node, node.scan)
       for (const resolution of node.resolutions) {
@@ -226,9 +212,10 @@ export class ClosureWalk {
   /** Gives up if the file is unreadable or too large, or another thread has yet to scan it. */
   #open(node: IncludeNode): boolean {
     if (this.#exceeds(node.entry, SOURCE_MAX_BYTES)) return false
-    this.#pending = this.#scanLarge && this.#files.pendingFact(node.entry, DIRECTIVES, this.#scanLarge)
+    const { scanLarge } = this.#components
+    this.#pending = scanLarge && this.files.pendingFact(node.entry, DIRECTIVES, scanLarge)
     if (node.scan === undefined) this.#pending ??= this.#scannedAhead(node)
-    const isOpen = this.#pending === undefined && this.#graph.open(node, this.#request.cwd).scan !== undefined
+    const isOpen = this.#pending === undefined && this.#graph.open(node, this.request.cwd).scan !== undefined
     if (!isOpen) this.giveUp('unreadable', node.entry.path)
     return isOpen
   }
@@ -242,15 +229,13 @@ export class ClosureWalk {
   /** Whatever is noted here must keep a node from being `isOrdinary`. */
   #noteFindings(node: IncludeNode, scan: DirectiveScan): void {
     const { entry, index, namesFiles, marksSystem } = node
-    const { cwd } = this.#request
+    const { cwd } = this.request
     if (node.embeds) this.#embeds = true
     if (entry.stat?.link !== undefined) this.#enterTarget(node, entry.stat.link)
-    if (scan.hasUnicodeSpace && FAMILIES[this.#request.family].includes.skipsUnicodeSpaces)
+    if (scan.hasUnicodeSpace && FAMILIES[this.request.family].includes.skipsUnicodeSpaces)
       this.giveUp('unicode-space', entry.path)
     if (scan.opaque !== undefined) this.giveUp(scan.opaque, entry.path)
-    if (scan.usesDate) this.#uses.usesDate = true
-    if (scan.usesTime) this.#uses.usesTime = true
-    if (scan.usesTimestamp) this.#uses.usesTimestamp = true
+    for (const use of ['usesDate', 'usesTime', 'usesTimestamp'] as const) this.#uses[use] ||= scan[use]
     for (const macro of scan.watchedMacros) this.watchedMacros.push({ ...macro, path: entry.path })
     if (scan.usesModules && entry === this.#found[0]) this.#uses.usesModules = true
     if (namesFiles) this.#noteNaming(scan)
@@ -265,20 +250,21 @@ export class ClosureWalk {
   }
 
   #scannedAhead(node: IncludeNode): Promise<void> | undefined {
-    const { cwd, source, searchPath } = this.#request
+    const { cwd, source, searchPath } = this.request
     const request = () => ({ paths: [...this.#stack, node].map(({ entry }) => entry.path), cwd, searchPath })
-    return this.#scanAhead?.pending(node.entry, this.#found[0]?.path ?? source, request)
+    return this.#components.scanAhead?.pending(node.entry, this.#found[0]?.path ?? source, request)
   }
 
   /** Follows a symlinked header's includes from its target too, if the compiler may look there. */
   #enterTarget({ entry, index, scan, embeds }: IncludeNode, link: string): void {
-    const { family, searchPath, pass } = this.#request
+    const { family, searchPath, pass } = this.request
     // A header beside its includer is a system header if that is one.
-    const mayBeSystem = index === -1 ? entry !== this.#found[0] : index + this.#skipped.length >= searchPath.systemStart
+    const { skipped } = this.#components
+    const mayBeSystem = index === -1 ? entry !== this.#found[0] : index + skipped.length >= searchPath.systemStart
     const looksBeside =
       scan?.computed.length || scan?.requests.some(({ start }) => start === 'quote' || start === 'next')
     if (!embeds && !(looksBeside && mayBeSystem && FAMILIES[family].includes.shortensSystemPaths)) return
-    const target = this.#files.lookup(absolutePath(entry.folder.path, link), pass)
+    const target = this.files.lookup(absolutePath(entry.folder.path, link), pass)
     if (target.folder.identity === entry.folder.identity && target.stat?.link === undefined) return
     this.#followsLinks = true
     if (target.state === 'file') this.#enter(this.#graph.node(target, index))
@@ -294,7 +280,7 @@ export class ClosureWalk {
   }
 
   #notePossibleNaming({ asserts, namesOwnFunction, mayPasteBuiltin }: DirectiveScan): void {
-    const { skipsAssertions, hasPathsInFunctionNames } = this.#request
+    const { skipsAssertions, hasPathsInFunctionNames } = this.request
     const namesFunctions = namesOwnFunction && hasPathsInFunctionNames === true
     this.#naming.namesFiles ||= mayPasteBuiltin || namesFunctions || (asserts && !skipsAssertions)
     this.#naming.namesFunctions ||= namesFunctions
@@ -334,7 +320,7 @@ export class ClosureWalk {
   #takeWithSlashes({ includer, request, nodes, present }: Resolution): void {
     if (nodes.length + present.length > 0) this.giveUp('unspeakable-name', request.name)
     const slashed = { ...request, name: request.name.replaceAll('\\', '/') }
-    const resolution = this.#graph.resolve(includer, slashed, this.#request.pass)
+    const resolution = this.#graph.resolve(includer, slashed, this.request.pass)
     this.#take(resolution)
     this.#noteAbsolute(resolution)
   }
@@ -342,14 +328,14 @@ export class ClosureWalk {
   #searchSkipped(name: RelativeName): void {
     name.mark = this.#mark
     this.#inSkipped(name).forEach((entry, index) => {
-      if (this.#files.refresh(entry, this.#request.pass).state === 'absent') this.addMissing(entry)
+      if (this.files.refresh(entry, this.request.pass).state === 'absent') this.addMissing(entry)
       else this.neededFolder ??= index
     })
     if (this.neededFolder !== undefined) this.giveUp('search-path')
   }
 
   #inSkipped(wanted: RelativeName | undefined): readonly FileEntry[] {
-    return wanted === undefined ? [] : this.#skipped.map((folder) => this.#graph.entry(folder, wanted.name))
+    return wanted ? this.#components.skipped.map((folder) => this.#graph.entry(folder, wanted.name)) : []
   }
 
   addFound(entry: FileEntry): void {

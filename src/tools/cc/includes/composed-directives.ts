@@ -1,3 +1,5 @@
+import { anyOf } from './source-text.ts'
+
 /**
  * Whether assembly may read a file through a directive that is not spelled out: assemblers and preprocessors can build
  * `.incbin` from macro arguments. `text` is an assembly source or a file that it includes, with lines spliced.
@@ -9,15 +11,13 @@ export function mayComposeInclusion(text: string): boolean {
 const INCLUSIONS = ['.incbin', '.include'] as const
 
 /** Matches a directive name, or part of one, as a macro's argument or body, and a macro call after a dot. */
-const PASSED_TO_MACRO = new RegExp(
+const PASSED_TO_MACRO = anyOf(
   [
     /(?<![\w$.])\.inc[a-z]*[ \t]*[,)]/,
     /(?<![\w$./"<-])incbin(?![\w$./])/,
     /#[ \t]*define[ \t]+\w+(?:\([^)\n]*\))?[ \t]+(?:\.inc|include)[ \t\r]*$/,
     /^[ \t]*(?:[\w$.]+:[ \t]*)?\.[a-z]\w*\(/,
-  ]
-    .map(({ source }) => source)
-    .join('|'),
+  ],
   'im',
 )
 

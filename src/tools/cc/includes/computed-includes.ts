@@ -11,7 +11,7 @@ import {
   macroHash,
   scanDefinitions,
 } from './scan-definitions.ts'
-import { type ProbeCalls, probeCalls } from './scan-probe-calls.ts'
+import { type ProbeCalls, probeCalls } from './scan-probe.ts'
 
 /** `from` is the directory to search first, if the macro is called in a different file than the one defining it. */
 interface FoundRequest extends IncludeRequest {
@@ -101,7 +101,7 @@ function probedNames(
 function definitionsOf(
   table: PathTable,
   macro: string,
-  given: readonly GivenDefinition[],
+  given: readonly ReturnType<typeof definitionFromOption>[],
   entries: readonly FileEntry[],
 ): readonly Definition[] | undefined {
   const found = given.flatMap(([name, definition]) => (name === macro ? definition : []))
@@ -122,8 +122,6 @@ interface Macros {
   readonly defined: (macro: string) => readonly Definition[] | undefined
 }
 
-type GivenDefinition = ReturnType<typeof definitionFromOption>
-
 const DEFINED: Fact<readonly number[]> = { of: definedHashes, keptMax: INCLUDE_SCANS_MAX }
 const DEFINITIONS: Fact<Definitions> = { of: scanDefinitions, keptMax: INCLUDE_DEFINITIONS_MAX }
 /** The arguments of macros that wrap `__has_include`. */
@@ -132,7 +130,7 @@ const PROBE_CALLS: Fact<ProbeCalls> = { of: probeCalls, keptMax: 4 * INCLUDE_SCA
 const NOT_ASCII = /[^\x20-\x7e]/
 
 /** When a macro expands to `<linux/x.h>`, the identifiers in that name are macro-expanded too. */
-function mayExpand(name: string, defined: (macro: string) => readonly Definition[] | undefined): boolean {
+function mayExpand(name: string, defined: Macros['defined']): boolean {
   if (NOT_ASCII.test(name)) return true
   const words = [...name.matchAll(/([a-zA-Z_$][\w$]*)(\()?/g)]
   if (words.length > IDENTIFIERS_MAX) return true

@@ -68,20 +68,15 @@ export function parseSearchPath(printed: string): DefaultSearchPath | undefined 
   const isSystem = (path: string) =>
     !frontend.bracket?.includes(path) || printed.includes(`directory "${path}"\n  as it is a non-system directory`)
   const folders = (from: number, to: number) => lines.slice(from + 1, to).map((line) => line.replace(/^ /, ''))
-  const gcc = lines.map((line) => SELECTED_GCC.exec(line)?.groups).find((groups) => groups !== undefined)
-  if (
-    gcc !== undefined &&
-    folders(bracket, end).some((folder) => folder.startsWith(`${gcc['folder']}/${gcc['major']}`))
-  )
-    absent.push(...newerThan(gcc['folder'] ?? '', Number(gcc['major'])))
+  const listed = folders(bracket, end)
+  const [, gcc, major] = lines.map((line) => SELECTED_GCC.exec(line)).find(Boolean) ?? []
+  if (gcc !== undefined && listed.some((folder) => folder.startsWith(`${gcc}/${major}`)))
+    absent.push(...newerThan(gcc, Number(major)))
   return {
     quote: quote === -1 ? [] : folders(quote, bracket),
-    system: folders(bracket, end)
+    system: listed
       .filter(isSystem)
-      .map((line) => ({
-        path: line.replace(FRAMEWORK, ''),
-        framework: FRAMEWORK.test(line),
-      })),
+      .map((line) => ({ path: line.replace(FRAMEWORK, ''), framework: FRAMEWORK.test(line) })),
     absent,
     ...frontend,
   }
@@ -112,7 +107,7 @@ function frontendFolders(printed: string): Pick<DefaultSearchPath, 'bracket' | '
 const BARE_METAL = /-none-|-unknown-(?:elf|eabi)/
 
 /** clang uses the C++ headers of the newest gcc that it finds. */
-const SELECTED_GCC = /^Selected GCC installation: (?<folder>.+)\/(?<major>\d+)[^/]*$/
+const SELECTED_GCC = /^Selected GCC installation: (.+)\/(\d+)[^/]*$/
 /** How many future major versions to watch for; gcc releases one a year. */
 const NEWER_GCCS = 8
 
@@ -129,10 +124,7 @@ export function searchPathArgs(language: Language, targetArgs: readonly string[]
 }
 
 /** Returns the directories that the environment adds after `-I` and after `-isystem`. An empty element means `.`. */
-export function environmentFolders(
-  env: ReadonlyMap<string, string>,
-  language: Language,
-): { readonly bracket: readonly string[]; readonly system: readonly string[] } {
+export function environmentFolders(env: ReadonlyMap<string, string>, language: Language) {
   const system = LANGUAGES[language].includeVariables.flatMap((name) => partsOf(env.get(name)))
   return { bracket: partsOf(env.get('CPATH')), system }
 }

@@ -1,6 +1,6 @@
 /**
  * Increment this whenever a scan of the same bytes may give a different result or has different fields, that is, with
- * every change to the rules in `scan-*.ts`, `directive-lines.ts`, `header-name.ts` or `text-scanner.ts`. Scans are
+ * every change to the rules in `scan-*.ts`, `header-name.ts` or `text-scanner.ts`. Scans are
  * saved across restarts (`saved-memory.ts`), and those of another version are discarded.
  */
 export const SCAN_RULES_VERSION = 17

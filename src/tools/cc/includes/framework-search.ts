@@ -1,13 +1,12 @@
 import type { FileEntry } from '../../../inputs/entries.ts'
+import { frameworkHeaders } from './candidates.ts'
 import type { IncludeRequest } from './directive-scan.ts'
-import { bundlesAround, frameworkHeaders, hidingBundles } from './frameworks.ts'
-import type { ClosureRequest, SearchComponents } from './include-closure.ts'
+import type { SearchingWalk } from './include-closure.ts'
+import type { SearchPath } from './search-path.ts'
 
 /** Adds the lookups that clang makes in one compile because it has found a header in a framework. */
 export class FrameworkSearch {
-  readonly #files: SearchComponents['files']
-  readonly #walk: SearchComponents['walk']
-  readonly #request: ClosureRequest
+  readonly #walk: SearchingWalk
   /** Framework bundles that contain a found file and have not been examined yet. */
   readonly #newBundles: string[] = []
   readonly #bundles = new Set<string>()
@@ -16,10 +15,8 @@ export class FrameworkSearch {
   /** Requests for `Name/x.h` that were not found on the search path. */
   readonly #unfound: IncludeRequest[] = []
 
-  constructor({ files, walk }: SearchComponents, request: ClosureRequest) {
-    this.#files = files
+  constructor(walk: SearchingWalk) {
     this.#walk = walk
-    this.#request = request
   }
 
   found({ path }: FileEntry): void {
@@ -43,15 +40,15 @@ export class FrameworkSearch {
 
   /** Adds what clang looks at in and around a framework, besides its headers. */
   #enterBundle(bundle: string): void {
-    const { searchPath, pass } = this.#request
+    const { searchPath, pass } = this.#walk.request
     for (const path of hidingBundles(searchPath, bundle)) {
-      const entry = this.#files.lookup(path, pass)
+      const entry = this.#walk.files.lookup(path, pass)
       if (entry.state === 'absent') this.#walk.addMissing(entry)
       else this.#walk.giveUp('unreadable', path)
     }
     // This file makes the framework's headers system headers.
     this.#walk.takePath(`${bundle}/.system_framework`, 'presence')
-    const nested = this.#files.lookup(`${bundle}/Frameworks`, pass)
+    const nested = this.#walk.files.lookup(`${bundle}/Frameworks`, pass)
     if (nested.state === 'absent') this.#walk.addMissing(nested)
     else this.#umbrellas.set(nested.path, 0)
   }
@@ -70,4 +67,22 @@ export class FrameworkSearch {
       }
     }
   }
+}
+
+const BUNDLE_END = '.framework/'
+
+/** Returns the bundles that contain a file, outermost first: `/F/A.framework` for `/F/A.framework/Headers/a.h`. */
+function bundlesAround(path: string): readonly string[] {
+  const bundles: string[] = []
+  for (let at = path.indexOf(BUNDLE_END); at !== -1; at = path.indexOf(BUNDLE_END, at + 1)) {
+    bundles.push(path.slice(0, at + BUNDLE_END.length - 1))
+  }
+  return bundles
+}
+
+/** Returns the paths where a bundle would shadow this one: clang takes all of a framework's headers from the first. */
+function hidingBundles({ folders }: SearchPath, bundle: string): readonly string[] {
+  const name = bundle.slice(bundle.lastIndexOf('/'))
+  const candidates = folders.filter(({ framework }) => framework).map(({ path }) => path + name)
+  return candidates.slice(0, Math.max(candidates.indexOf(bundle), 0))
 }

@@ -68,16 +68,14 @@ export type UnresolvedReason =
   /** The compile uses modules, and the interfaces that it reads or writes cannot be listed. */
   | 'modules'
 
-/** What a search for one kind of lookup uses. */
-export interface SearchComponents {
+/** A traversal, as the search for one kind of lookup uses it. */
+export interface SearchingWalk {
   readonly files: PathTable
-  /** The traversal that receives its findings. */
-  readonly walk: {
-    addFound(entry: FileEntry): void
-    addMissing(entry: FileEntry): void
-    takePath(path: string, purpose: IncludePurpose): void
-    giveUp(reason: UnresolvedReason, cause: string): void
-  }
+  readonly request: ClosureRequest
+  addFound(entry: FileEntry): void
+  addMissing(entry: FileEntry): void
+  takePath(path: string, purpose: IncludePurpose): void
+  giveUp(reason: UnresolvedReason, cause: string): void
 }
 
 /** A superset of the files that compiling one translation unit reads. */

@@ -69,26 +69,16 @@ interface Location {
   mark: number
 }
 
-interface Node extends IncludeNode {
-  namesFiles: boolean
-  mayNameFiles: boolean
-  marksSystem: boolean
-  embeds: boolean
-  isOrdinary: boolean
+/** Only the graph changes its nodes and resolutions. */
+type Writable<T> = { -readonly [K in keyof T]: T[K] }
+
+interface Node extends Writable<IncludeNode> {
   location: Location | undefined
   placedIn: string | undefined
   version: number
-  scan: DirectiveScan | undefined
-  resolutions: readonly Resolution[]
 }
 
-interface Search extends Resolution {
-  entered: readonly FileEntry[]
-  absent: readonly FileEntry[]
-  nodes: readonly Node[]
-  present: readonly FileEntry[]
-  blocked: FileEntry | undefined
-  hiddenBy: RelativeName | undefined
+interface Search extends Writable<Resolution> {
   pass: number
 }
 
@@ -123,18 +113,14 @@ export class IncludeGraph {
   readonly #nodes = new PairMap<number, string, Node>()
   readonly #searches = new PairMap<string, string, Search>()
   readonly #names = new Map<string, RelativeName>()
-  readonly #locations: SharedTables['locations']
-  readonly #entries: SharedTables['entries']
-  readonly #suffixed: SharedTables['suffixed']
+  readonly #shared: SharedTables
 
   constructor(
     { files, shared }: { readonly files: PathTable; readonly shared: SharedTables },
     { searchPath, family }: IncludeGraphInit,
   ) {
     this.#files = files
-    this.#locations = shared.locations
-    this.#entries = shared.entries
-    this.#suffixed = shared.suffixed
+    this.#shared = shared
     this.#searchPath = searchPath
     this.#family = family
   }
@@ -144,10 +130,6 @@ export class IncludeGraph {
   }
 
   node(entry: FileEntry, index: number): IncludeNode {
-    return this.#node(entry, index)
-  }
-
-  #node(entry: FileEntry, index: number): Node {
     const cached = this.#nodes.get(index, entry.path)
     if (cached !== undefined) return cached
     const node: Node = {
@@ -165,8 +147,7 @@ export class IncludeGraph {
       resolutions: NONE,
       mark: -1,
     }
-    this.#nodes.set(index, entry.path, node)
-    return node
+    return this.#nodes.set(index, entry.path, node)
   }
 
   /** The entry must be fresh. */
@@ -176,7 +157,8 @@ export class IncludeGraph {
     if (node.location === undefined || node.placedIn !== folder.identity) {
       node.placedIn = folder.identity
       const place = `${node.index} ${folder.identity ?? folder.path}`
-      node.location = this.#locations.get(place, name) ?? this.#locations.set(place, name, { mark: -1 })
+      const { locations } = this.#shared
+      node.location = locations.get(place, name) ?? locations.set(place, name, { mark: -1 })
     }
     return node.location
   }
@@ -198,17 +180,14 @@ export class IncludeGraph {
     const mayName = scan !== undefined && (scan.asserts || scan.namesOwnFunction || scan.mayPasteBuiltin)
     node.mayNameFiles = mayName && isProjectHeader(node.entry.path)
     node.marksSystem = scan?.marksSystem === true && !isSystemHeader(node.entry.path)
-    const requests = scan?.requests.filter((request) => this.#isFollowed(request)) ?? []
+    const { readsLineMarkerFiles } = FAMILIES[this.#family].includes
+    const requests = scan?.requests.filter(({ start }) => start !== 'marker' || readsLineMarkerFiles) ?? []
     node.embeds = requests.some(({ start }) => start === 'embed-quote')
     const isSpecial =
       node.namesFiles || node.mayNameFiles || node.marksSystem || node.embeds || node.entry.stat?.link !== undefined
     node.isOrdinary = !isSpecial && scan !== undefined && hasOnlyIncludes(scan)
     node.resolutions = requests.map((request) => this.#search(includer, request))
     return node
-  }
-
-  #isFollowed({ start }: IncludeRequest): boolean {
-    return start !== 'marker' || FAMILIES[this.#family].includes.readsLineMarkerFiles
   }
 
   /** Resolves a request from the given including file. The result is valid for `pass`. */
@@ -239,10 +218,10 @@ export class IncludeGraph {
   }
 
   #beside(header: FileEntry, suffix: string): FileEntry {
-    const { folder, name } = header
+    const { suffixed } = this.#shared
+    const known = suffixed.get(suffix, header)
     return (
-      this.#suffixed.get(suffix, header) ??
-      this.#suffixed.set(suffix, header, this.#files.entry(joinedPath(folder.path, name + suffix)))
+      known ?? suffixed.set(suffix, header, this.#files.entry(joinedPath(header.folder.path, header.name + suffix)))
     )
   }
 
@@ -266,8 +245,7 @@ export class IncludeGraph {
       pass: -1,
       mark: -1,
     }
-    this.#searches.set(key, request.name, search)
-    return search
+    return this.#searches.set(key, request.name, search)
   }
 
   #isAmbiguous(includer: Includer, { start, name }: IncludeRequest): boolean {
@@ -290,7 +268,7 @@ export class IncludeGraph {
   #runSearch(search: Search, pass: number): void {
     const entered: FileEntry[] = []
     const absent: FileEntry[] = []
-    const nodes: Node[] = []
+    const nodes: IncludeNode[] = []
     const present: FileEntry[] = []
     search.blocked = undefined
     const { includer, request } = search
@@ -303,14 +281,15 @@ export class IncludeGraph {
       // One absent `llvm` stands for hundreds of failed lookups of `llvm/…`.
       const top = first !== undefined && name === request.name ? this.#lookup(folder, first, pass) : undefined
       const entry = top?.state === 'absent' ? top : this.#lookup(folder, name, pass)
-      if (isSkipped(entry)) {
+      // A search skips a directory that has the header's name.
+      if (entry.state === 'absent' || entry.state === 'folder') {
         if (top !== undefined && top !== entry) entered.push(top)
         absent.push(entry)
         continue
       }
       if (entry.state === 'blocked' && request.start === 'marker') break // gcc just quotes no source line.
       if (entry.state === 'blocked') search.blocked = entry
-      else if (request.purpose === 'text') nodes.push(this.#node(entry, index))
+      else if (request.purpose === 'text') nodes.push(this.node(entry, index))
       else present.push(entry)
       const relative = searched.startsWith('/') ? '' : tidyPath(name)
       if (relative.length > (this.foundAs.get(entry)?.length ?? 0)) this.foundAs.set(entry, relative)
@@ -334,9 +313,8 @@ export class IncludeGraph {
 
   /** The entry for a name in a directory, without revalidating it. */
   entry(folder: string, name: string): FileEntry {
-    return (
-      this.#entries.get(folder, name) ?? this.#entries.set(folder, name, this.#files.entry(joinedPath(folder, name)))
-    )
+    const { entries } = this.#shared
+    return entries.get(folder, name) ?? entries.set(folder, name, this.#files.entry(joinedPath(folder, name)))
   }
 }
 
@@ -356,9 +334,4 @@ export function firstFolderOf(name: string): string | undefined {
 /** `push` reserves room for 16 more elements, which a copy lacks. */
 function compact<T>(list: readonly T[]): readonly T[] {
   return list.length === 0 ? NONE : list.slice()
-}
-
-/** A search skips a directory that has the header's name. */
-function isSkipped({ state }: FileEntry): boolean {
-  return state === 'absent' || state === 'folder'
 }

@@ -1,60 +1,63 @@
 import { forwardedArgs } from '../option-allowlist/forwarded.ts'
+import type { ValuePosition } from '../option-allowlist/option.ts'
 
 /** The options of a command line that affect the search for included files. Directories are as written. */
-export interface IncludeOptions {
-  readonly quote: readonly string[]
-  readonly bracket: readonly string[]
-  readonly system: readonly string[]
-  /** Values of `-cxx-isystem`, which only C++ searches. */
-  readonly cxxSystem: readonly string[]
-  readonly after: readonly string[]
-  readonly embed: readonly string[]
-  /** Values of `-F`, which is searched in order with `-I`: `position` is the number of `bracket` folders before it. */
-  readonly frameworks: readonly { readonly path: string; readonly position: number }[]
-  /** Values of `-iframework`. */
-  readonly systemFrameworks: readonly string[]
-  /** Values of `-iwithprefixbefore`, each with the `-iprefix` before it. */
-  readonly prefixedBracket: readonly string[]
-  /** The same for `-iwithprefix`: `position` is the number of `system` folders before it. */
-  readonly prefixedSystem: readonly { readonly path: string; readonly position: number }[]
-  /** The values of `-include` and `-imacros`, in order. */
-  readonly forcedIncludes: readonly string[]
-  /** Values of `-D`. */
-  readonly defines: readonly string[]
-  /** `-isysroot`, or else `--sysroot`. */
-  readonly sysroot: string | undefined
-  /** Arguments that change the default search path or the driver's decision: target, sysroot, `-nostdinc`. */
-  readonly targetArgs: readonly string[]
-  /** The first option whose effect on includes is not supported. */
-  readonly unsupported: string | undefined
+export type IncludeOptions = Readonly<ReturnType<typeof noOptions>>
+
+/** A directory that is searched in order with those of another option: `position` is the number of those before it. */
+interface PlacedFolder {
+  readonly path: string
+  readonly position: number
 }
 
-type Role =
-  | 'quote'
-  | 'bracket'
-  | 'system'
-  | 'cxx-system'
-  | 'after'
-  | 'embed'
-  | 'framework'
-  | 'system-framework'
-  | 'forced'
-  | 'define'
-  | 'sysroot'
-  | 'isysroot'
-  | 'target'
-  | 'charset'
-  | 'prefix'
-  | 'prefixed-bracket'
-  | 'prefixed-system'
-  | 'ignored'
-  | 'unsupported'
+function noOptions() {
+  return {
+    quote: [] as string[],
+    bracket: [] as string[],
+    system: [] as string[],
+    /** Values of `-cxx-isystem`, which only C++ searches. */
+    cxxSystem: [] as string[],
+    after: [] as string[],
+    embed: [] as string[],
+    /** Values of `-F`, among `bracket`. */
+    frameworks: [] as PlacedFolder[],
+    /** Values of `-iframework`. */
+    systemFrameworks: [] as string[],
+    /** Values of `-iwithprefixbefore`, each with the `-iprefix` before it. */
+    prefixedBracket: [] as string[],
+    /** The same for `-iwithprefix`, among `system`. */
+    prefixedSystem: [] as PlacedFolder[],
+    /** The values of `-include` and `-imacros`, in order. */
+    forcedIncludes: [] as string[],
+    /** Values of `-D`. */
+    defines: [] as string[],
+    /** `-isysroot`, or else `--sysroot`. */
+    sysroot: undefined as string | undefined,
+    /** Arguments that change the default search path or the driver's decision: target, sysroot, `-nostdinc`. */
+    targetArgs: [] as string[],
+    /** The first option whose effect on includes is not supported. */
+    unsupported: undefined as string | undefined,
+  }
+}
+
+/** Each of these roles only collects its values. */
+type List =
+  'quote' | 'bracket' | 'system' | 'cxxSystem' | 'after' | 'embed' | 'systemFrameworks' | 'forcedIncludes' | 'defines'
+/** The driver has to be asked with these. */
+type TargetRole = 'target' | 'sysroot' | 'isysroot' | 'prefix'
 
 interface Row {
-  /** Where the value is: `none`, in the `next` argument, `glued` to the option, or `either` of the last two. */
-  readonly value: 'none' | 'next' | 'glued' | 'either'
+  readonly value: ValuePosition
   readonly names: string
-  readonly role: Role
+  readonly role:
+    | List
+    | TargetRole
+    | 'frameworks'
+    | 'prefixedBracket'
+    | 'prefixedSystem'
+    | 'charset'
+    | 'ignored'
+    | 'unsupported'
 }
 
 const ROWS: readonly Row[] = [
@@ -62,18 +65,18 @@ const ROWS: readonly Row[] = [
   { value: 'next', names: '--include-directory', role: 'bracket' },
   { value: 'either', names: '-iquote', role: 'quote' },
   { value: 'either', names: '-isystem', role: 'system' },
-  { value: 'either', names: '-cxx-isystem', role: 'cxx-system' },
+  { value: 'either', names: '-cxx-isystem', role: 'cxxSystem' },
   { value: 'either', names: '-idirafter --include-directory-after=', role: 'after' },
   { value: 'next', names: '--include-directory-after', role: 'after' },
   { value: 'glued', names: '--embed-dir=', role: 'embed' },
   { value: 'next', names: '--embed-dir', role: 'embed' },
   { value: 'none', names: '-I- --include-barrier', role: 'unsupported' },
-  { value: 'either', names: '-include -imacros', role: 'forced' },
-  { value: 'glued', names: '--include= --imacros=', role: 'forced' },
-  { value: 'next', names: '--include --imacros', role: 'forced' },
-  { value: 'either', names: '-D', role: 'define' },
-  { value: 'glued', names: '--define-macro=', role: 'define' },
-  { value: 'next', names: '--define-macro', role: 'define' },
+  { value: 'either', names: '-include -imacros', role: 'forcedIncludes' },
+  { value: 'glued', names: '--include= --imacros=', role: 'forcedIncludes' },
+  { value: 'next', names: '--include --imacros', role: 'forcedIncludes' },
+  { value: 'either', names: '-D', role: 'defines' },
+  { value: 'glued', names: '--define-macro=', role: 'defines' },
+  { value: 'next', names: '--define-macro', role: 'defines' },
   { value: 'glued', names: '--sysroot=', role: 'sysroot' },
   { value: 'next', names: '--sysroot', role: 'sysroot' },
   { value: 'either', names: '-isysroot', role: 'isysroot' },
@@ -90,11 +93,11 @@ const ROWS: readonly Row[] = [
   { value: 'none', names: '-Ofast -ffast-math -funsafe-math-optimizations -ffp-model=fast', role: 'target' },
   { value: 'either', names: '-stdlib++-isystem', role: 'target' },
   { value: 'either', names: '-iprefix', role: 'prefix' },
-  { value: 'either', names: '-iwithprefixbefore', role: 'prefixed-bracket' },
-  { value: 'either', names: '-iwithprefix', role: 'prefixed-system' },
+  { value: 'either', names: '-iwithprefixbefore', role: 'prefixedBracket' },
+  { value: 'either', names: '-iwithprefix', role: 'prefixedSystem' },
   { value: 'glued', names: '-finput-charset=', role: 'charset' },
-  { value: 'either', names: '-F', role: 'framework' },
-  { value: 'either', names: '-iframework', role: 'system-framework' },
+  { value: 'either', names: '-F', role: 'frameworks' },
+  { value: 'either', names: '-iframework', role: 'systemFrameworks' },
   { value: 'either', names: '-iframeworkwithsysroot -iwithsysroot -isystem-after', role: 'unsupported' },
   { value: 'either', names: '-ivfsoverlay -B --config -fmodule-map-file=', role: 'unsupported' },
   { value: 'next', names: '-working-directory', role: 'unsupported' },
@@ -104,18 +107,10 @@ const ROWS: readonly Row[] = [
   { value: 'glued', names: '-mcmodel=', role: 'ignored' },
 ]
 
-interface Entry {
-  readonly name: string
-  readonly value: Row['value']
-  readonly role: Role
-}
-
-const ENTRIES: readonly Entry[] = ROWS.flatMap(({ value, names, role }) =>
-  names.split(' ').map((name) => ({ name, value, role })),
-)
-const BY_NAME: ReadonlyMap<string, Entry> = new Map(ENTRIES.map((entry) => [entry.name, entry]))
+const ENTRIES = ROWS.flatMap(({ value, names, role }) => names.split(' ').map((name) => ({ name, value, role })))
+const BY_NAME = new Map(ENTRIES.map((entry) => [entry.name, entry]))
 /** Longest first, so that the longest prefix matches. `-I-` is matched as a whole argument. */
-const GLUED: readonly Entry[] = ENTRIES.filter(({ value }) => value === 'glued' || value === 'either').sort(
+const GLUED = ENTRIES.filter(({ value }) => value === 'glued' || value === 'either').sort(
   (a, b) => b.name.length - a.name.length,
 )
 
@@ -138,25 +133,11 @@ export function includeOptions(options: readonly { readonly args: readonly strin
 const WITH_SYSROOT = '-iwithsysroot'
 
 class OptionReader {
-  readonly quote: string[] = []
-  readonly bracket: string[] = []
-  readonly system: string[] = []
+  readonly #found = noOptions()
+  /** The last value of each of these options. */
+  readonly #last: Partial<Record<TargetRole, string>> = {}
   /** The driver passes `-Xclang` options last, so these follow every `-isystem`. */
   readonly belowSysroot: string[] = []
-  readonly cxxSystem: string[] = []
-  readonly after: string[] = []
-  readonly embed: string[] = []
-  readonly frameworks: { path: string; position: number }[] = []
-  readonly systemFrameworks: string[] = []
-  readonly forcedIncludes: string[] = []
-  readonly defines: string[] = []
-  readonly targetArgs: string[] = []
-  readonly prefixedBracket: string[] = []
-  readonly prefixedSystem: { path: string; position: number }[] = []
-  prefix: string | undefined
-  sysroot: string | undefined
-  isysroot: string | undefined
-  unsupported: string | undefined
 
   /** Reads the option at `at` and returns the number of arguments consumed. */
   readOne(args: readonly string[], at: number): number {
@@ -167,70 +148,56 @@ class OptionReader {
     const apart = exact !== undefined && (entry.value === 'next' || entry.value === 'either')
     const value = apart ? (args[at + 1] ?? '') : arg.slice(entry.name.length)
     const taken = apart ? 2 : 1
-    ROLES[entry.role](this, value, args.slice(at, at + taken))
+    this.#apply(entry.role, value, args.slice(at, at + taken))
     return taken
   }
 
   /** Reads arguments that bypass the driver, and so cannot make it select other directories. */
   readForwarded(args: readonly string[]): void {
-    const { length } = this.targetArgs
+    const { length } = this.#found.targetArgs
     for (let at = 0; at < args.length;) at += this.readOne(args, at)
-    this.targetArgs.length = length
-  }
-
-  /** The directory of `-iwithprefix` or `-iwithprefixbefore`. */
-  prefixed(value: string, option: string | undefined): string {
-    const path = (this.prefix ?? '') + value
-    // gcc does not report its default prefix, and unlike in other directories, `=` does not stand for the sysroot.
-    if (this.prefix === undefined || /^[=$]/.test(path)) this.unsupported ??= option
-    return path
+    this.#found.targetArgs.length = length
   }
 
   done(): IncludeOptions {
-    const { quote, bracket, after, embed, frameworks, systemFrameworks } = this
-    const { cxxSystem, forcedIncludes, defines, targetArgs, belowSysroot, prefixedBracket, prefixedSystem } = this
-    const sysroot = this.isysroot ?? this.sysroot
-    const system = [...this.system, ...belowSysroot.map((path) => `${sysroot}${path}`)]
+    const found = this.#found
+    found.sysroot = this.#last.isysroot ?? this.#last.sysroot
+    found.system.push(...this.belowSysroot.map((path) => `${found.sysroot}${path}`))
     // A compiler does not report its built-in sysroot.
-    const unsupported = this.unsupported ?? (belowSysroot.length > 0 && !sysroot ? WITH_SYSROOT : undefined)
-    const folders = { quote, bracket, system, after, embed, frameworks, systemFrameworks, sysroot }
-    return { ...folders, prefixedBracket, prefixedSystem, cxxSystem, forcedIncludes, defines, targetArgs, unsupported }
+    if (this.belowSysroot.length > 0 && !found.sysroot) found.unsupported ??= WITH_SYSROOT
+    return found
   }
-}
 
-const ROLES: Readonly<Record<Role, (reader: OptionReader, value: string, args: readonly string[]) => void>> = {
-  quote: (reader, value) => reader.quote.push(value),
-  bracket: (reader, value) => reader.bracket.push(value),
-  system: (reader, value) => reader.system.push(value),
-  'cxx-system': (reader, value) => reader.cxxSystem.push(value),
-  after: (reader, value) => reader.after.push(value),
-  embed: (reader, value) => reader.embed.push(value),
-  framework: (reader, path) => reader.frameworks.push({ path, position: reader.bracket.length }),
-  'system-framework': (reader, value) => reader.systemFrameworks.push(value),
-  forced: (reader, value) => reader.forcedIncludes.push(value),
-  define: (reader, value) => reader.defines.push(value),
-  target: (reader, _value, args) => reader.targetArgs.push(...args),
-  sysroot: (reader, value, args) => {
-    reader.sysroot = value
-    reader.targetArgs.push(...args)
-  },
-  isysroot: (reader, value, args) => {
-    reader.isysroot = value
-    reader.targetArgs.push(...args)
-  },
-  charset: (reader, value, [word]) => {
-    if (!PLAIN_CHARSET.test(value)) reader.unsupported ??= word
-  },
-  // gcc also looks for its own headers below the last prefix.
-  prefix: (reader, value, args) => {
-    reader.prefix = value
-    reader.targetArgs.push(...args)
-  },
-  'prefixed-bracket': (reader, value, [word]) => reader.prefixedBracket.push(reader.prefixed(value, word)),
-  'prefixed-system': (reader, value, [word]) =>
-    reader.prefixedSystem.push({ path: reader.prefixed(value, word), position: reader.system.length }),
-  ignored: () => undefined,
-  unsupported: (reader, _value, [word]) => {
-    reader.unsupported ??= word
-  },
+  #apply(role: Row['role'], value: string, args: readonly string[]): void {
+    const found = this.#found
+    switch (role) {
+      case 'target':
+      case 'sysroot':
+      case 'isysroot':
+      case 'prefix': // gcc also looks for its own headers below the last prefix.
+        this.#last[role] = value
+        found.targetArgs.push(...args)
+        break
+      case 'frameworks':
+        found.frameworks.push({ path: value, position: found.bracket.length })
+        break
+      case 'prefixedBracket':
+      case 'prefixedSystem': {
+        const path = (this.#last.prefix ?? '') + value
+        // gcc does not report its default prefix, and unlike in other directories, `=` does not stand for the sysroot.
+        if (this.#last.prefix === undefined || /^[=$]/.test(path)) found.unsupported ??= args[0]
+        if (role === 'prefixedBracket') found.prefixedBracket.push(path)
+        else found.prefixedSystem.push({ path, position: found.system.length })
+        break
+      }
+      case 'charset':
+        if (!PLAIN_CHARSET.test(value)) found.unsupported ??= args[0]
+        break
+      case 'unsupported':
+        found.unsupported ??= args[0]
+        break
+      default:
+        if (role !== 'ignored') found[role].push(value)
+    }
+  }
 }

@@ -23,7 +23,6 @@ import { mayPasteProbe } from './pasted-names.ts'
 import type { ReportedInclude } from './reported-includes.ts'
 import { scanAssembly } from './scan-assembly.ts'
 import { DIRECTIVES } from './scan-directives.ts'
-import { ScanFindings } from './scan-findings.ts'
 import { type SearchPath, withoutLeading } from './search-path.ts'
 import { readingsOf } from './source-text.ts'
 import { isProjectHeader } from './system-headers.ts'
@@ -58,40 +57,34 @@ export class IncludeScanner {
     const leading = folders.slice(0, this.#skippable.get(key) ?? SKIPPED_FOLDERS_MAX)
     const skipped = leading.some(({ framework }) => framework) ? [] : leading.map(({ path }) => path)
     const graph = this.#graph(request.family, withoutLeading(request.searchPath, skipped.length))
-    const walk = new ClosureWalk(
-      { files: this.#files, graph, skipped, ...this.#threads },
-      request,
-      this.#files.newMark(),
-    )
+    const walk = new ClosureWalk({ files: this.#files, graph, skipped, ...this.#threads }, request)
     const probing = request.defines.find((define) => LOOKS_UP.test(define))
     if (probing !== undefined)
       walk.giveUp(probing.includes('__has_') ? 'computed-probe' : 'assembler-include', `-D${probing}`)
     walk.begin()
-    const reported =
-      request.reportedIncludes === undefined ? [] : this.#followReported(walk, request.reportedIncludes, request)
-    this.#resolveComputed(walk, request)
+    const reported = this.#followReported(walk)
+    this.#resolveComputed(walk)
     if (walk.neededFolder !== undefined) {
       this.#skippable.set(key, walk.neededFolder)
       return this.closure(request)
     }
     if (walk.pasting !== undefined && walk.resolved) {
-      const own = walk.texts().filter(({ path }) => isProjectHeader(path))
+      const own = walk.texts.filter(({ path }) => isProjectHeader(path))
       if (mayPasteProbe(this.#files, own, request.defines)) walk.giveUp('computed-probe', walk.pasting.path)
     }
     const assembled = request.assembled || walk.includesAssembly
-    const hiding = assembled
-      ? walk.texts().find((entry) => this.#files.fact(entry, HIDES_INCLUSION) ?? true)
-      : undefined
-    if (hiding !== undefined) walk.giveUp('assembler-include', hiding.path)
+    const hiding = assembled && walk.texts.find((entry) => this.#files.fact(entry, HIDES_INCLUSION) ?? true)
+    if (hiding) walk.giveUp('assembler-include', hiding.path)
     const alias = FAMILIES[request.family].includes.identifiesFilesByInode ? probedAlias(walk) : undefined
     if (alias !== undefined) walk.giveUp('several-names', alias.path)
-    return { ...this.#withUsedMacros(walk, request), reported }
+    return { ...this.#withUsedMacros(walk), reported }
   }
 
-  #withUsedMacros(walk: ClosureWalk, { defines }: ClosureRequest): Omit<IncludeClosure, 'reported'> {
+  #withUsedMacros(walk: ClosureWalk): Omit<IncludeClosure, 'reported'> {
+    const { defines } = walk.request
     let closure = walk.done()
     for (const { macro, tells, path } of walk.resolved ? walk.watchedMacros : []) {
-      if ((tells !== 'hidesInclusion' && closure[tells]) || !isMacroUsed(this.#files, macro, walk.texts(), defines))
+      if ((tells !== 'hidesInclusion' && closure[tells]) || !isMacroUsed(this.#files, macro, walk.texts, defines))
         continue
       if (tells === 'hidesInclusion') return { ...closure, unresolved: 'assembler-include', cause: path }
       closure = { ...closure, [tells]: true }
@@ -100,11 +93,9 @@ export class IncludeScanner {
   }
 
   /** Searches for the names that computed includes had for the compiler, and returns those. */
-  #followReported(
-    walk: ClosureWalk,
-    reportedIncludes: readonly ReportedInclude[],
-    { cwd, pass }: ClosureRequest,
-  ): readonly ReportedInclude[] {
+  #followReported(walk: ClosureWalk): readonly ReportedInclude[] {
+    const { reportedIncludes, cwd, pass } = walk.request
+    if (reportedIncludes === undefined) return []
     // Compilers may call a file by another path than the one at which they found it.
     const byFile = Map.groupBy(reportedIncludes, ({ includer }) =>
       fileIdentity(this.#files.lookup(absolutePath(cwd, includer), pass)),
@@ -125,7 +116,7 @@ export class IncludeScanner {
       }
     }
     // Line markers in a source can make a directive seem to be in another file.
-    for (const text of walk.texts())
+    for (const text of walk.texts)
       if (computedIn(text).every((include) => followed.has(include))) byFile.delete(fileIdentity(text))
     for (const [unknown] of byFile.values())
       walk.giveUp('computed-include', unknown && absolutePath(cwd, unknown.includer))
@@ -147,38 +138,30 @@ export class IncludeScanner {
   }
 
   /** Repeats until no new file is found, because computed includes may define further macros. */
-  #resolveComputed(walk: ClosureWalk, request: ClosureRequest): void {
+  #resolveComputed(walk: ClosureWalk): void {
     if (walk.computed.length === 0) return
     for (let round = 0, before = -1; walk.progress !== before && walk.resolved; round += 1) {
       if (round === INCLUDE_COMPUTED_ROUNDS_MAX) walk.giveUp('computed-include', walk.computed.at(-1)?.file.path)
       before = walk.progress
-      const pending = request.reportedIncludes === undefined ? walk.computed : walk.computed.filter(isProbe)
+      const pending = walk.request.reportedIncludes === undefined ? walk.computed : walk.computed.filter(isProbe)
       // Try function-like macros first: they most likely cannot be resolved, which makes the rest unnecessary.
-      for (const one of pending.toSorted(calledFirst)) if (walk.resolved) this.#resolveOne(walk, one, request)
+      for (const one of pending.toSorted(calledFirst)) if (walk.resolved) this.#resolveOne(walk, one)
     }
   }
 
-  #resolveOne(walk: ClosureWalk, { file, includer, request }: PendingInclude, { defines }: ClosureRequest): void {
-    const { requests, unresolved } = resolveComputed(this.#files, request, defines, walk.texts())
+  #resolveOne(walk: ClosureWalk, { file, includer, request }: PendingInclude): void {
+    const { requests, unresolved } = resolveComputed(this.#files, request, walk.request.defines, walk.texts)
     if (unresolved) walk.giveUp(request.purpose === 'text' ? 'computed-include' : 'computed-probe', file.path)
-    for (const { from, ...found } of requests) {
+    for (const { from, ...found } of requests)
       walk.follow(from === undefined ? includer : { ...includer, folder: from, index: -1 }, found)
-    }
   }
 }
 
 /** A file that is tested for under one name and included under another. Older clangs look for its includes beside the first. */
-function probedAlias(walk: ClosureWalk): FileEntry | undefined {
-  const texts = walk.texts()
-  return walk.probed.find(
-    (probed) =>
-      texts.some(
-        ({ stat, folder }) =>
-          stat?.ino === probed.stat?.ino &&
-          stat?.dev === probed.stat?.dev &&
-          folder.identity !== probed.folder.identity,
-      ) && !texts.includes(probed),
-  )
+function probedAlias({ texts, probed }: ClosureWalk): FileEntry | undefined {
+  const isAlias = (one: FileEntry, { stat, folder }: FileEntry) =>
+    stat?.ino === one.stat?.ino && stat?.dev === one.stat?.dev && folder.identity !== one.folder.identity
+  return probed.find((entry) => texts.some((text) => isAlias(entry, text)) && !texts.includes(entry))
 }
 
 function isProbe({ request }: PendingInclude): boolean {
@@ -201,7 +184,7 @@ function mayHideInclusion(bytes: Uint8Array): boolean {
 /** Removes the comments that every assembler skips: those that begin a line, and that no line splice may have extended. */
 function withoutLeadingComments(text: string, written: Uint8Array): string {
   const opening = text.length === written.length ? '/' : '/*'
-  const scanner = new TextScanner(text, new ScanFindings())
+  const scanner = new TextScanner(text)
   let [kept, keptUntil] = ['', 0]
   for (const [from, to] of inertRanges(text) ?? []) {
     if (!text.startsWith(opening, from) || scanner.lineBefore(from)?.trim() !== '') continue
@@ -213,7 +196,7 @@ function withoutLeadingComments(text: string, written: Uint8Array): string {
 
 /** A file's own scan does not tell, because it skips all comments of C. */
 function hasComputedName(text: string): boolean {
-  const scanner = new TextScanner(text, new ScanFindings())
+  const scanner = new TextScanner(text)
   for (const { index } of text.matchAll(/\.inc/gi)) scanAssembly(scanner, index)
   return scanner.findings.hasObstacles
 }

@@ -2,7 +2,7 @@ import type { FileEntry } from '../../../inputs/entries.ts'
 import { searchedName } from './candidates.ts'
 import type { IncludeRequest } from './directive-scan.ts'
 import { joinedPath } from './header-name.ts'
-import type { ClosureRequest, SearchComponents } from './include-closure.ts'
+import type { SearchingWalk } from './include-closure.ts'
 import { firstFolderOf } from './include-graph.ts'
 
 /**
@@ -10,18 +10,14 @@ import { firstFolderOf } from './include-graph.ts'
  * is not known here, so the directories of all files in the closure count.
  */
 export class IncluderSearch {
-  readonly #files: SearchComponents['files']
-  readonly #walk: SearchComponents['walk']
-  readonly #request: ClosureRequest
+  readonly #walk: SearchingWalk
   /** Each with the number of `#unfound` that were looked for in it. */
   readonly #folders = new Map<string, number>()
   /** Requests that were not found beside the including file. */
   readonly #unfound: IncludeRequest[] = []
 
-  constructor({ files, walk }: SearchComponents, request: ClosureRequest) {
-    this.#files = files
+  constructor(walk: SearchingWalk) {
     this.#walk = walk
-    this.#request = request
   }
 
   /** Whether there was anything to look for. */
@@ -39,13 +35,13 @@ export class IncluderSearch {
 
   /** Makes the lookups that are due. */
   search(): void {
-    const { cwd, pass } = this.#request
+    const { cwd, pass } = this.#walk.request
     for (const [folder, searched] of this.#folders) {
       this.#folders.set(folder, this.#unfound.length)
       for (const { name: written, purpose } of this.#unfound.slice(searched)) {
         const name = searchedName({ folder, index: -1, cwd }, written)
         // One absent `llvm` stands for all of `llvm/…`.
-        const top = this.#files.lookup(joinedPath(folder, firstFolderOf(name) ?? name), pass)
+        const top = this.#walk.files.lookup(joinedPath(folder, firstFolderOf(name) ?? name), pass)
         if (top.state === 'absent') this.#walk.addMissing(top)
         else this.#walk.takePath(joinedPath(folder, name), purpose)
       }

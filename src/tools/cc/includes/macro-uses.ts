@@ -1,11 +1,9 @@
 import { INCLUDE_SCANS_MAX } from '../../../base/limits/limits.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { Fact, PathTable } from '../../../inputs/path-table.ts'
-import { purposeAt } from './directive-line.ts'
 import { ownString } from './header-name.ts'
-import { ScanFindings } from './scan-findings.ts'
 import { isWord } from './source-text.ts'
-import { TextScanner } from './text-scanner.ts'
+import { purposeAt, TextScanner } from './text-scanner.ts'
 import { readingsWithoutComments } from './without-comments.ts'
 
 /** How one file refers to a macro. */
@@ -64,7 +62,7 @@ function mergeMentions(readings: readonly Mentions[]): Mentions {
 }
 
 function mentionsIn(text: string, name: string): Mentions {
-  const scanner = new TextScanner(text, new ScanFindings())
+  const scanner = new TextScanner(text)
   const macros = new Set<string>()
   for (let at = text.indexOf(name); at !== -1; at = text.indexOf(name, at + name.length)) {
     if (isWord(text.charCodeAt(at - 1)) || isWord(text.charCodeAt(at + name.length)) || scanner.isInert(at)) continue

@@ -47,25 +47,16 @@ export class ReportedIncludes {
     return includes
   }
 
-  async #ask(query: ReportedIncludesQuery): Promise<readonly ReportedInclude[] | undefined> {
-    const { invocation, compiler, cwd, env } = query
+  async #ask({ invocation, compiler, cwd, env }: ReportedIncludesQuery) {
     // The scanner reads the sources of a precompiled header in its place. If the header's macros lead the compiler to
     // another file, only the compile's own list of inputs reveals that.
     const isChecked = listsAllInputs(invocation.dependency)
     const precompiled = isChecked
       ? []
       : unnamedPrecompiled(invocation).filter((name) => disk.exists(inFolder(cwd, name)))
-    const argv = [
-      compiler,
-      ...readingOptions(invocation),
-      '-E',
-      '-dI',
-      ...(isChecked ? [] : FAMILIES[invocation.family].precompiled.namesUsedHeader),
-      '-w',
-      '-x',
-      invocation.language,
-      invocation.source,
-    ]
+    const { family, language, source } = invocation
+    const naming = isChecked ? [] : FAMILIES[family].precompiled.namesUsedHeader
+    const argv = [compiler, ...readingOptions(invocation), '-E', '-dI', ...naming, '-w', '-x', language, source]
     const maxBytes = SOURCE_MAX_BYTES
     const answer = await this.#processes.ask(argv, { cwd, env: Object.fromEntries(env), maxBytes })
     if (answer?.exitCode !== 0) return undefined

@@ -82,7 +82,8 @@ function fileFromRow(row: unknown): SavedFile | undefined {
   const [path, markRow, digest, bytes, scanRow] = row
   const mark = markFromRow(markRow)
   const scan = scanRow === null ? undefined : scanFromRow(scanRow)
-  if (!isPath(path) || mark === undefined || !isSha256(digest) || !count(bytes)) return undefined
+  if (!cleanText(path) || !path.startsWith('/') || mark === undefined || !isSha256(digest) || !count(bytes))
+    return undefined
   return scanRow !== null && scan === undefined ? undefined : { path, mark, digest, bytes, scan }
 }
 
@@ -96,7 +97,7 @@ function markFromRow(row: unknown): FileMark | undefined {
   const [dev, inode, size, mtimeMs, ctimeMs, link] = row
   const ino = inodeFrom(inode)
   if (!number(dev) || ino === undefined || !count(size) || !number(mtimeMs) || !number(ctimeMs)) return undefined
-  if (link !== null && !isText(link)) return undefined
+  if (link !== null && (!cleanText(link) || link === '')) return undefined
   return { dev, ino, size, mtimeMs, ctimeMs, link: link ?? undefined }
 }
 
@@ -107,12 +108,4 @@ function inodeFrom(saved: unknown): Inode | undefined {
 
 function isRow(value: unknown, length: number): value is readonly unknown[] {
   return Array.isArray(value) && value.length === length
-}
-
-function isText(value: unknown): value is string {
-  return cleanText(value) && value !== ''
-}
-
-function isPath(value: unknown): value is string {
-  return isText(value) && value.startsWith('/')
 }

@@ -1,3 +1,4 @@
+import { memoize } from '../../../base/collections/memoize.ts'
 import { listOf } from '../../../base/data/list-of.ts'
 import { INCLUDE_FILE_REQUESTS_MAX } from '../../../base/limits/limits.ts'
 import type {
@@ -95,26 +96,14 @@ export function scanFromRow(row: unknown): DirectiveScan | undefined {
   const opaque = OPAQUE_OF.get(opaqueRow)
   if (opaque === undefined && opaqueRow !== '') return undefined
   if (typeof flags !== 'string' || ![...flags].every((letter) => LETTERS.has(letter))) return undefined
-  const is = (name: FlagName) => flags.includes(FLAGS[name])
-  return {
-    requests,
-    computed,
-    opaque,
-    usesDate: is('usesDate'),
-    usesTime: is('usesTime'),
-    usesTimestamp: is('usesTimestamp'),
-    watchedMacros,
-    usesModules: is('usesModules'),
-    namesFiles: is('namesFiles'),
-    namesFunctions: is('namesFunctions'),
-    asserts: is('asserts'),
-    namesOwnFunction: is('namesOwnFunction'),
-    mayPasteBuiltin: is('mayPasteBuiltin'),
-    hasUnicodeSpace: is('hasUnicodeSpace'),
-    computesLinePath: is('computesLinePath'),
-    marksSystem: is('marksSystem'),
-  }
+  return { requests, computed, opaque, watchedMacros, ...flagsFrom(flags) }
 }
+
+/** Few combinations occur. */
+const flagsFrom = memoize((letters: string) => {
+  const flags = FLAG_NAMES.map((name) => [name, letters.includes(FLAGS[name])])
+  return Object.fromEntries(flags) as Readonly<Record<FlagName, boolean>> // It has every name.
+}, 256)
 
 function requestFrom(text: unknown): IncludeRequest | undefined {
   if (typeof text !== 'string') return undefined

@@ -1,7 +1,6 @@
 import { assemblerInputsInC } from '../preprocessed/assembler-inputs.ts'
-import { purposeAt } from './directive-line.ts'
 import { isWord } from './source-text.ts'
-import type { TextScanner } from './text-scanner.ts'
+import { purposeAt, type TextScanner } from './text-scanner.ts'
 
 /** The name's quotes are escaped in a C string, but not in assembly or a raw string. GNU as substitutes `&name`. */
 const NAME = /^\.inc(?:bin|lude)[ \t]*(\\?)"([^"\\&\n\r]{1,4096})\1"/i

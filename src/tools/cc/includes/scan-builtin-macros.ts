@@ -1,6 +1,5 @@
-import { purposeAt } from './directive-line.ts'
 import { isWord } from './source-text.ts'
-import type { TextScanner } from './text-scanner.ts'
+import { purposeAt, type TextScanner } from './text-scanner.ts'
 
 /** The scan flag that a built-in macro sets. */
 type MacroUse = 'usesDate' | 'usesTime' | 'usesTimestamp' | 'namesFiles'
@@ -67,12 +66,7 @@ const PASTED_MACRO = /__(?:DATE|TIME(?:STAMP)?|(?:BASE_)?FILE)__/g
 const WINDOW_LENGTH = 4 * LONGEST_LENGTH
 
 /** Finds built-in macro names that are pasted in place, wherever they are split: `__DA ## TE__`. */
-export function scanBuiltinPastes(scanner: TextScanner): void {
-  scanPastesBy(scanner, '##')
-  if (scanner.text.includes('%:%:')) scanPastesBy(scanner, '%:%:')
-}
-
-function scanPastesBy({ text, findings }: TextScanner, operator: string): void {
+export function scanBuiltinPastes({ text, findings }: TextScanner, operator: '##' | '%:%:'): void {
   for (let at = text.indexOf(operator); at !== -1; at = text.indexOf(operator, at + operator.length)) {
     const window = text.slice(Math.max(0, at - WINDOW_LENGTH), at + WINDOW_LENGTH)
     if (!window.includes('_')) continue

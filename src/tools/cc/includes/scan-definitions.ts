@@ -1,9 +1,8 @@
 import { crc32 } from 'node:zlib'
-import { visitDirectives } from './directive-lines.ts'
 import { ownString } from './header-name.ts'
 import { ScanFindings } from './scan-findings.ts'
 import { readingsOf } from './source-text.ts'
-import { TextScanner } from './text-scanner.ts'
+import { TextScanner, visitDirectives } from './text-scanner.ts'
 import { readingsWithoutComments } from './without-comments.ts'
 
 /** A `#define`, classified for resolving `#include NAME`. Names have one character per byte. */

@@ -1,13 +1,12 @@
 import { INCLUDE_SCANS_MAX } from '../../../base/limits/limits.ts'
 import type { Fact } from '../../../inputs/path-table.ts'
-import { visitDirectives } from './directive-lines.ts'
 import type { DirectiveScan, IncludePurpose, SearchStart } from './directive-scan.ts'
 import { decodeName, unescaped } from './header-name.ts'
 import { ScanFindings } from './scan-findings.ts'
 import { scanNeedles } from './scan-needles.ts'
-import { scanCondition } from './scan-probe.ts'
+import { NEEDS_PREPROCESSOR, scanCondition } from './scan-probe.ts'
 import { isDigit, readingsOf } from './source-text.ts'
-import { TextScanner } from './text-scanner.ts'
+import { TextScanner, visitDirectives } from './text-scanner.ts'
 import { READINGS_MAX_BYTES, readingsWithoutComments } from './without-comments.ts'
 
 /**
@@ -104,9 +103,6 @@ function scanPragma(scanner: TextScanner, at: number): void {
   const word = scanner.wordAt(scanner.skipGap(at + space.length))
   if (word === 'dependency') scanner.findings.opaque ??= 'dependency-pragma'
 }
-
-/** An unclosed `<`, which a macro may close, or a universal character name (`\u00e9`) that starts a macro name. */
-const NEEDS_PREPROCESSOR = /^(?:<|\\[uU])/
 
 function scanArgument(scanner: TextScanner, at: number, kind: DirectiveKind): void {
   const { purpose, starts } = kind

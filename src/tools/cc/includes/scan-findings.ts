@@ -10,7 +10,7 @@ import type {
 } from './directive-scan.ts'
 import { decodeName, ownString } from './header-name.ts'
 
-/** Collects the results of scanning one file, without duplicates. */
+/** Collects the results of scanning one file, without duplicates. Its public fields become those of the scan. */
 export class ScanFindings {
   readonly #requests = new Map<string, IncludeRequest>()
   readonly #computed = new Map<string, ComputedRequest>()
@@ -71,23 +71,10 @@ export class ScanFindings {
   }
 
   done(): DirectiveScan {
-    const { opaque, usesDate, usesTime, usesTimestamp, usesModules, namesFiles, namesFunctions, marksSystem } = this
-    const requests = [...this.#requests.values()]
-    const uses = { usesDate, usesTime, usesTimestamp, usesModules, namesFiles, namesFunctions, marksSystem }
     const watchedMacros = [...this.#watchedMacros.values()].filter(
       ({ tells }) => tells === 'hidesInclusion' || !this[tells],
     )
-    const { computesLinePath, asserts, namesOwnFunction, mayPasteBuiltin, hasUnicodeSpace } = this
-    const naming = { computesLinePath, asserts, namesOwnFunction, mayPasteBuiltin }
-    return {
-      requests,
-      computed: [...this.#computed.values()],
-      opaque,
-      watchedMacros,
-      hasUnicodeSpace,
-      ...naming,
-      ...uses,
-    }
+    return { ...this, requests: [...this.#requests.values()], computed: [...this.#computed.values()], watchedMacros }
   }
 }
 

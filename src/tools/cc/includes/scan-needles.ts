@@ -55,7 +55,8 @@ export function scanNeedles(scanner: TextScanner): void {
       : (NEEDLE_SCANNERS[found] ?? NEEDLE_SCANNERS[found.slice(0, 3).toLowerCase()])
     scan?.(scanner, match.index)
   }
-  scanBuiltinPastes(scanner)
+  scanBuiltinPastes(scanner, '##')
+  scanBuiltinPastes(scanner, '%:%:')
   scanFirstPieces(scanner)
   scanObscuredAssembly(scanner)
   scanner.findings.hasUnicodeSpace ||= hasUnicodeSpace(scanner)

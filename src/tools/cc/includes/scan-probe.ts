@@ -1,6 +1,8 @@
 import type { ComputedRequest } from './directive-scan.ts'
-import { isWord } from './source-text.ts'
-import type { TextScanner } from './text-scanner.ts'
+import { ownString } from './header-name.ts'
+import { isWord, readingsOf } from './source-text.ts'
+import { type HeaderName, TextScanner } from './text-scanner.ts'
+import { readingsWithoutComments } from './without-comments.ts'
 
 export const PROBES: Readonly<Record<string, keyof typeof STARTS>> = {
   __has_include: 'include',
@@ -21,7 +23,7 @@ const STARTS = {
 const OPENING = 40
 const CLOSING = 41
 /** An unclosed `<`, which a macro may close, or a universal character name (`\u00e9`) that starts a macro name. */
-const NEEDS_PREPROCESSOR = /^(?:<|\\[uU])/
+export const NEEDS_PREPROCESSOR = /^(?:<|\\[uU])/
 
 /** Scans `__has_include`, `__has_include_next` or `__has_embed`, with or without an argument. */
 export function scanProbe(scanner: TextScanner, at: number): void {
@@ -80,14 +82,13 @@ export function scanCondition(scanner: TextScanner, at: number): void {
 }
 
 /** Matches the start of a line on which the next identifier is only named and not expanded, as after `#ifdef`. */
-export const ONLY_NAMED =
-  /(?:#|%:)[ \t]*(?:ifdef|ifndef|elifdef|elifndef|undef|define)[ \t]+$|\bdefined[ \t]*\(?[ \t]*$/
+const ONLY_NAMED = /(?:#|%:)[ \t]*(?:ifdef|ifndef|elifdef|elifndef|undef|define)[ \t]+$|\bdefined[ \t]*\(?[ \t]*$/
 const CONDITION = /(?:#|%:)[ \t]*(?:el)?if\b/
 /** The beginning of a definition with at most one parameter. */
 const DEFINITION = /^[ \t]*(?:#|%:)[ \t]*define[ \t]+([a-zA-Z_]\w*)(?:\([ \t]*([a-zA-Z_]\w*|\.\.\.)[ \t]*\)|[ \t])/
 
 /** `before` is the start of a line. The end of a comment may hide that a definition began on an earlier one. */
-export function mayBeDefinition(before: string | undefined): boolean {
+function mayBeDefinition(before: string | undefined): boolean {
   return before === undefined || /\bdefine\b|\*\//.test(before)
 }
 
@@ -95,7 +96,7 @@ export function mayBeDefinition(before: string | undefined): boolean {
  * The macro that only passes its argument on to the name that follows `before` and ends at `end`, as in `#define HAS __has_include` and
  * `#define HAS(x) (__has_include(x) && 1)`.
  */
-export function wrapperAt(scanner: TextScanner, before: string | undefined, end: number): string | undefined {
+function wrapperAt(scanner: TextScanner, before: string | undefined, end: number): string | undefined {
   const [, macro, parameter] = DEFINITION.exec(before ?? '') ?? []
   if (parameter === undefined) return macro !== undefined && scanner.lineEndsAt(end) ? macro : undefined
   const open = scanner.skipGap(end)
@@ -124,3 +125,46 @@ function scanComputed(
     findings.opaque ??= 'computed-probe'
   else if (/^[^0-9]/.test(macro)) findings.compute({ purpose: 'presence', directive, macro, form })
 }
+
+/** How one file uses a macro that wraps `__has_include`. */
+export interface ProbeCalls {
+  readonly names: readonly HeaderName[]
+  /** The macros that wrap it in turn. */
+  readonly wrappers: readonly string[]
+}
+
+/** Finds the uses of `macro` in `bytes`. Returns undefined if one can be resolved only by a preprocessor. */
+export function probeCalls(bytes: Uint8Array, macro: string): ProbeCalls | undefined {
+  return callsIn(readingsOf(bytes), macro) ?? callsIn(readingsWithoutComments(bytes), macro)
+}
+
+function callsIn(readings: readonly string[], macro: string): ProbeCalls | undefined {
+  const calls = new Map<string, HeaderName>()
+  const wrappers = new Set<string>()
+  for (const text of readings) {
+    const scanner = new TextScanner(text)
+    for (let at = text.indexOf(macro); at !== -1; at = text.indexOf(macro, at + macro.length)) {
+      if (isWord(text.charCodeAt(at - 1)) || isWord(text.charCodeAt(at + macro.length))) continue
+      const before = scanner.lineBefore(at)
+      // Only directives matter: conditions evaluate the macro, and definitions may forward to it.
+      if (before !== undefined && (ONLY_NAMED.test(before) || !MAY_BE_DIRECTIVE.test(before))) continue
+      const wrapper = wrapperAt(scanner, before, at + macro.length)
+      if (wrapper !== undefined) {
+        wrappers.add(ownString(wrapper))
+        continue
+      }
+      const open = scanner.skipGap(at + macro.length)
+      const literal = text.charAt(open) === '(' ? scanner.headerNameAt(scanner.skipGap(open + 1)) : undefined
+      if (literal === undefined || (literal.start === 'quote' && mayBeDefinition(before))) return undefined
+      const { start, name } = literal
+      calls.set(`${start} ${name}`, { start, name: ownString(name) })
+    }
+    if (scanner.findings.opaque !== undefined) return undefined
+  }
+  return calls.size + wrappers.size === 0 ? NO_CALLS : { names: [...calls.values()], wrappers: [...wrappers] }
+}
+
+const NO_CALLS: ProbeCalls = { names: [], wrappers: [] }
+
+/** Includes the end of a comment, which may hide that a directive began on an earlier line. */
+const MAY_BE_DIRECTIVE = /#|%:|\?\?=|\*\//

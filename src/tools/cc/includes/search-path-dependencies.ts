@@ -25,7 +25,9 @@ export function watchInstallation(
     ...(defaults.decision?.gcc?.watched ?? []).map(refreshed),
     ...besideClang(driver, defaults).map((path) => refreshed(absolutePath(cwd, path))),
   ].map((folder) => ({ folder, changes: table.changesOf(folder, pass) }))
-  const lists = choiceFiles(defaults)
+  // Their content decides which directories a driver uses.
+  const lists = (defaults.inputs ?? [])
+    .filter((path) => path.endsWith('/multilib.yaml'))
     .map((path) => table.lookup(absolutePath(cwd, path), pass))
     .map((entry) => ({ entry, version: entry.version }))
   // The frontend drops these, so the driver's commands do not show when one stops being a link to another.
@@ -46,8 +48,3 @@ function besideClang(driver: string, { resources }: DefaultSearchPath): readonly
 
 /** The directories in which drivers look for subdirectories by target or by version. */
 const TOOLCHAIN_DIRECTORY = /\/(?:usr|include|c\+\+|clang-runtimes|gcc(?:-cross)?(?:\/[^/]+)?)$/
-
-/** Returns the files whose content decides which directories a driver uses. */
-function choiceFiles({ inputs = [] }: DefaultSearchPath): readonly string[] {
-  return inputs.filter((path) => path.endsWith('/multilib.yaml'))
-}

@@ -80,16 +80,14 @@ interface CachedResult {
 
 /** Computes the include search path of a compile. Queries each compiler once per language and target. */
 export class SearchPaths {
-  readonly #files: SearchPathsComponents['files']
-  readonly #processes: ToolchainProcesses
-  readonly #queries: Queries
+  readonly #components: SearchPathsComponents
+  readonly #files: PathTable
   readonly #results = lruCache<string, CachedResult>(SEARCH_ANSWERS_MAX)
   readonly #watchers = new WeakMap<DefaultSearchPath, (pass: number) => boolean>()
 
-  constructor({ files, processes, queries }: SearchPathsComponents) {
-    this.#files = files
-    this.#processes = processes
-    this.#queries = queries
+  constructor(components: SearchPathsComponents) {
+    this.#components = components
+    this.#files = components.files
   }
 
   /**
@@ -128,9 +126,7 @@ export class SearchPaths {
       return identity
     })
     if (searchPath === undefined) return undefined
-    const implicitInputs = FAMILIES[family].includes.readsImplicitInputs
-      ? implicitInputsOf(query, options, defaults)
-      : []
+    const implicitInputs = implicitInputsOf(query, options, defaults)
     const { decision } = defaults
     const looked = [...folders.keys(), ...(decision?.gcc?.watched ?? [])]
     const answer = { key, searchPath, options, looked, implicitInputs, decision }
@@ -140,9 +136,9 @@ export class SearchPaths {
 
   /** Returns the default search path: a cached one, or the compiler's answer. */
   #ask(query: SearchPathQuery, { targetArgs }: IncludeOptions) {
-    const { toolchain, driver, state, language, cwd, env, pass, processes = this.#processes } = query
+    const { toolchain, driver, state, language, cwd, env, pass, processes = this.#components.processes } = query
     const drive = isAmongDrives(cwd) ? cwd.slice(0, '/C:'.length) : ''
-    return this.#queries.askWithCheck(
+    return this.#components.queries.askWithCheck(
       {
         kind: 'search path',
         inputs: [toolchain, state, drive, queryVariables(query), Boolean(env.get('CPATH'))],
@@ -192,7 +188,8 @@ export class SearchPaths {
     // gcc warns of this in every compile, and no tree would show why.
     if (/: not a directory$/m.test(printed)) return undefined
     const parsed = parseSearchPath(printed)
-    const mayBeRelative = isRelative(driver) || targetArgs.some((arg) => arg.startsWith('-iprefix'))
+    const isRelative = driver.includes('/') && !isAbsolute(driver)
+    const mayBeRelative = isRelative || targetArgs.some((arg) => arg.startsWith('-iprefix'))
     const defaults = parsed && (isAmongDrives(cwd) || mayBeRelative) ? this.#absolute(parsed, cwd, pass) : parsed
     if (defaults === undefined) return undefined
     const decides = query.processes === undefined && FAMILIES[family].driver.inspectsMachine
@@ -207,11 +204,8 @@ export class SearchPaths {
    * Converts relative and Windows paths. Returns undefined if a listed directory is missing: the compiler then has its
    * own path scheme.
    */
-  #absolute(
-    { quote, system, absent, ...rest }: DefaultSearchPath,
-    cwd: string,
-    pass: number,
-  ): DefaultSearchPath | undefined {
+  #absolute(defaults: DefaultSearchPath, cwd: string, pass: number): DefaultSearchPath | undefined {
+    const { quote, system, absent, ...rest } = defaults
     const placed = (path: string) => absolutePath(cwd, path)
     const folders = system.map(({ path, framework }) => ({ path: placed(path), framework }))
     const areThere = folders.every(({ path }) => this.#files.folderIdentity(path, pass) !== undefined)
@@ -219,15 +213,12 @@ export class SearchPaths {
   }
 }
 
-function isRelative(driver: string): boolean {
-  return driver.includes('/') && !isAbsolute(driver)
-}
-
 function implicitInputsOf(
-  { options }: SearchPathQuery,
+  { family, options }: SearchPathQuery,
   { sysroot }: IncludeOptions,
   { resources, inputs = [] }: DefaultSearchPath,
 ): readonly string[] {
+  if (!FAMILIES[family].includes.readsImplicitInputs) return []
   const lists = resources === undefined ? [] : sanitizerLists(options).map((list) => `${resources}/${list}`)
   return [...new Set([...lists, ...inputs, ...(sysroot === undefined ? [] : [sdkSettings(sysroot)])])]
 }

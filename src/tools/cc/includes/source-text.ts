@@ -87,3 +87,8 @@ export function isWord(code: number): boolean {
     code >= 128
   )
 }
+
+/** An expression that matches whatever one of the patterns does. Their own flags do not count. */
+export function anyOf(patterns: readonly RegExp[], flags?: string): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join('|'), flags)
+}

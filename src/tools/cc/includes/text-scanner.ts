@@ -1,6 +1,6 @@
 import { PATH_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inertRanges, isInert } from './inert-text.ts'
-import type { ScanFindings } from './scan-findings.ts'
+import { ScanFindings } from './scan-findings.ts'
 import { isBlank, isNewline, isWord } from './source-text.ts'
 
 /** The total work spent on skipping comments in directives is limited to this multiple of the text's length. */
@@ -36,7 +36,7 @@ export class TextScanner {
   readonly #angles: Finder
   readonly #lineFeeds: Finder
 
-  constructor(text: string, findings: ScanFindings) {
+  constructor(text: string, findings = new ScanFindings()) {
     this.text = text
     this.findings = findings
     this.#gapWorkLeft = GAP_WORK_FACTOR * (text.length + 1024)
@@ -162,4 +162,30 @@ class Finder {
     }
     return this.#found
   }
+}
+
+/** Calls `visit` with the position of the directive name on each line that may be a directive. */
+export function visitDirectives(scanner: TextScanner, visit: (word: number) => void): void {
+  const { text } = scanner
+  for (const mark of DIRECTIVE_MARKS)
+    for (let at = text.indexOf(mark); at !== -1; at = text.indexOf(mark, at + 1))
+      if (scanner.beginsLine(at)) visit(scanner.skipGap(at + mark.length))
+}
+
+const DIRECTIVE_MARKS = ['#', '%:']
+
+/** The role of an identifier: only named by a directive (`#ifdef`), used, or part of the definition of `macro`. */
+export type WordPurpose = 'named' | 'used' | { readonly macro: string }
+
+const DIRECTIVE =
+  /^([ \t]*)(?:#|%:)[ \t]*(?:(?:define|undef|ifdef|ifndef)[ \t]+()|(?:el)?if[^\w$].*\bdefined[ \t]*\(?[ \t]*()|define[ \t]+([\w$\x80-\xff]+)[^\w$\x80-\xff].*)$/
+
+/** Returns the role of the identifier at `at`, or `used` when in doubt. */
+export function purposeAt(scanner: TextScanner, at: number): WordPurpose {
+  const before = scanner.lineBefore(at)
+  const match = before === undefined ? null : DIRECTIVE.exec(before)
+  if (before === undefined || match === null) return 'used'
+  const [, blanks = '', , , macro] = match
+  if (!scanner.isCode(at - before.length + blanks.length)) return 'used'
+  return macro === undefined ? 'named' : { macro }
 }

@@ -1,7 +1,7 @@
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { commentEnd, isInNumber, lineEnd, literalEnd } from './inert-text.ts'
-import { readingsOf } from './source-text.ts'
+import { anyOf, readingsOf } from './source-text.ts'
 
 /** The features of a language standard that decide where a comment begins. */
 type Feature = keyof typeof FEATURES
@@ -44,15 +44,13 @@ function dialectsOf(text: string): readonly (readonly Feature[])[] {
 }
 
 /** Messages and header names may contain quotes and comment marks that open nothing. */
-const OPENING = new RegExp(
+const OPENING = anyOf(
   [
     /\/[*/]|["']/,
     /(?<![\w$\x80-\xff])(?:u8|[uUL])?R"(?<delimiter>[^\s()\\]{0,16})\(/,
     /(?:#|%:)[ \t]*(?:error|warning|pragma[ \t]+mark)\b(?=[^\n]{0,512}\/\*|[^\n]{512})/,
     /(?:include|include_next|import|embed)[ \t(]*(?:<[^>\n]{0,512}(?:\/[*/]|["'])|"[^"\n]{0,512}\\")/,
-  ]
-    .map(({ source }) => source)
-    .join('|'),
+  ],
   'g',
 )
 

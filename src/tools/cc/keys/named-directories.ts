@@ -1,5 +1,6 @@
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
+import { anyOf } from '../includes/source-text.ts'
 import { isStandardHeader } from '../includes/system-headers.ts'
 
 /**
@@ -67,10 +68,8 @@ function namesConversion(code: string): boolean {
 }
 
 const OWN_NAME = /\b(?:__func__|__FUNCTION__|__builtin_FUNCTION)\b/
-const CONVERSION_TOKEN = new RegExp(
-  [/\boperator\s+(?!(?:bool|new|delete|co_await)\b)[\w:]/, OWN_NAME, /R"|"(?:[^"\\\n]|\\.)*"|'\\?[{};"]'|[{};]/]
-    .map(({ source }) => source)
-    .join('|'),
+const CONVERSION_TOKEN = anyOf(
+  [/\boperator\s+(?!(?:bool|new|delete|co_await)\b)[\w:]/, OWN_NAME, /R"|"(?:[^"\\\n]|\\.)*"|'\\?[{};"]'|[{};]/],
   'g',
 )
 

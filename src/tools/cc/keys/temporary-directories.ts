@@ -1,3 +1,6 @@
+import type { CompilerStart } from '../../../toolchain/registry-entries.ts'
+import { anyOf } from '../includes/source-text.ts'
+
 /** How package managers name the directories that they make anew for each build. */
 const NAMES: Readonly<Record<string, RegExp>> = {
   pip: /\/pip-(?:build-env|install|req-build|wheel)-/,
@@ -9,11 +12,7 @@ const NAMES: Readonly<Record<string, RegExp>> = {
   // Its finished packages, in `p` beside this `b`, stay.
   Conan: /\/p\/b\/\w+[\da-f]{13}\/b(?:\/|$)/,
 }
-const ANY_NAME = new RegExp(
-  Object.values(NAMES)
-    .map(({ source }) => source)
-    .join('|'),
-)
+const ANY_NAME = anyOf(Object.values(NAMES))
 
 /** Whether the next build will surely have this directory elsewhere. That only decides which work is worth doing. */
 export function isTemporary(directory: string): boolean {
@@ -21,12 +20,6 @@ export function isTemporary(directory: string): boolean {
 }
 
 /** Whether no other build will make the very same call. */
-export function usesTemporaryDirectory({
-  cwd,
-  args,
-}: {
-  readonly cwd: string
-  readonly args: readonly string[]
-}): boolean {
+export function usesTemporaryDirectory({ cwd, args }: Pick<CompilerStart, 'cwd' | 'args'>): boolean {
   return isTemporary(cwd) || args.some(isTemporary)
 }
