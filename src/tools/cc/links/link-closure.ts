@@ -1,16 +1,13 @@
 import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import type { Sha256Hex } from '../../../base/data/digest.ts'
-import { absolutePath, folderOf } from '../../../base/paths/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
-import type { Reads } from '../../../inputs/reads.ts'
 import { readArchive } from '../../../toolchain/formats/archive.ts'
 import { isElf } from '../../../toolchain/formats/elf.ts'
-import { joinedPath } from '../includes/header-name.ts'
 import { hasHiddenInputs } from './hidden-inputs.ts'
-import { type LinkPart, readLinkPart, UNKNOWN_PART } from './link-part.ts'
-import { type LinkLimits, LinkWalk } from './link-walk.ts'
+import type { LinkPart } from './link-part.ts'
+import { LINK_LIMITS, LinkWalk, PARTS_MAX, TEST_LIMITS } from './link-walk.ts'
 import { type LinkerAnswer, type LinkerAnswersComponents, linkerAnswer } from './linker-answers.ts'
 import { type LinkerQuery, type LinkQuery, linkerQueryOf } from './linker-query.ts'
 
@@ -49,14 +46,6 @@ const LINKERS: readonly LinkerKind[] = [
   BFD,
 ]
 
-const MIB = 1024 * 1024
-/** A configure test reads a dozen of the compiler's own files and a few per library, and is too quick to hash LLVM. */
-const TEST_LIMITS: LinkLimits = { filesMax: 256, fileMaxBytes: 32 * MIB, totalMaxBytes: 512 * MIB }
-/** Hashing this much takes a second or two, once for each version of a file. */
-export const LINK_LIMITS: LinkLimits = { filesMax: 16_384, fileMaxBytes: 256 * MIB, totalMaxBytes: 512 * MIB }
-/** Classified inputs, about 100 bytes each: those of the largest link, twice. */
-const PARTS_MAX = 2 * LINK_LIMITS.filesMax
-const LINK_PART = { of: readLinkPart, keptMax: PARTS_MAX }
 /** A machine has a few linkers, each under several names. */
 const LINKER_KIND = { of: linkerKind, keptMax: 256 }
 
@@ -86,9 +75,8 @@ export class LinkClosures {
     const linkerQuery = linkerQueryOf(query)
     if (linkerQuery === undefined) return undefined
     const answer = linkerAnswer(this.#components, query, linkerQuery)
-    if (answer instanceof Promise)
-      return answer.then((resolved) => resolved && this.#walk(query, linkerQuery, resolved))
-    return answer && this.#walk(query, linkerQuery, answer)
+    const walk = (found: LinkerAnswer | undefined) => found && this.#walk(query, linkerQuery, found)
+    return answer instanceof Promise ? answer.then(walk) : walk(answer)
   }
 
   #walk({ cwd, pass, invocation }: LinkQuery, linkerQuery: LinkerQuery, answer: LinkerAnswer): FoundLink | undefined {
@@ -97,26 +85,13 @@ export class LinkClosures {
     // A test's result has one output, and its key does not cover what lld finds through `#pragma comment(lib)`.
     if (linker === 'unknown' || (isTest && (linker !== BFD || answer.call.extraOutputs.length > 0))) return undefined
     if (linker === BFD && answer.linkerFolders.length === 0) return undefined
-    let configured: readonly string[] | undefined
-    const walk = new LinkWalk(
-      {
-        files: this.#files,
-        part: (entry) => this.#files.fact(entry, LINK_PART) ?? UNKNOWN_PART,
-        configuredFolders: () => (configured ??= configuredFolders(this.#files)),
-      },
-      {
-        cwd,
-        pass,
-        query: linkerQuery,
-        answer,
-        limits: isTest ? TEST_LIMITS : LINK_LIMITS,
-        readsNeeded: linker.readsNeeded,
-      },
-    )
+    const limits = isTest ? TEST_LIMITS : LINK_LIMITS
+    const { readsNeeded } = linker
+    const walk = new LinkWalk(this.#files, { cwd, pass, query: linkerQuery, answer, limits, readsNeeded })
     if (!walk.run()) return undefined
     const absentLinkers = answer.absentLinkers.map((path) => this.#files.lookup(path, pass))
     const optimizes = isTest && invocation.args.some((arg) => arg.startsWith('-flto'))
-    const programs = optimizes ? this.#ltoPrograms(answer, walk.linked, pass) : []
+    const programs = optimizes ? this.#ltoPrograms(answer, walk, pass) : []
     if (programs === undefined) return undefined
     const files = [...walk.files, ...programs.filter(({ state }) => state !== 'absent')]
     const missing = [...walk.missing, ...programs.filter(({ state }) => state === 'absent')]
@@ -124,11 +99,7 @@ export class LinkClosures {
   }
 
   /** Where gcc's programs for LTO are or would be. Undefined for another LTO, or if an object makes it use further files. */
-  #ltoPrograms(
-    { call, programs }: LinkerAnswer,
-    linked: FoundLink['linked'],
-    pass: number,
-  ): readonly FileEntry[] | undefined {
+  #ltoPrograms({ call, programs }: LinkerAnswer, { linked }: LinkWalk, pass: number): FileEntry[] | undefined {
     if (!call.plugins.some((path) => path.endsWith('/liblto_plugin.so'))) return undefined
     if ([...this.searchHiddenInputs(linked.keys())].includes(true)) return undefined
     return programs
@@ -167,36 +138,4 @@ export class LinkClosures {
 /** Recognizes a real linker. A wrapper could pass any arguments to the linker that it starts. */
 function linkerKind(bytes: Buffer): LinkerKind | 'unknown' {
   return (isElf(bytes) && LINKERS.find(({ signature }) => bytes.includes(signature))) || 'unknown'
-}
-
-/** bfd reads the first of these that exists; the first is below its usual installation prefix. */
-const CONFIGURATIONS = ['/usr/etc/ld.so.conf', '/etc/ld.so.conf']
-const CONFIGURATION_MAX_BYTES = 64 * 1024
-const INCLUDE_MAX_DEPTH = 4
-
-/** The directories in `ld.so.conf`, where bfd looks for the dependencies of shared libraries. Undefined if unknown. */
-export function configuredFolders(disk: Reads): readonly string[] | undefined {
-  const folders: string[] = []
-  const read = (path: string, depth: number): boolean => {
-    const text = disk.read(path, CONFIGURATION_MAX_BYTES)?.toString() ?? ''
-    return text.split('\n').every((line) => {
-      const [first = '', ...patterns] = line.replace(/#.*/, '').trim().split(/\s+/)
-      if (first !== 'include') {
-        if (first.startsWith('/')) folders.push(first.replace(/=.*/, ''))
-        return true
-      }
-      const included = patterns.map((pattern) => matching(disk, absolutePath(folderOf(path), pattern)))
-      return depth < INCLUDE_MAX_DEPTH && included.every((paths) => paths?.every((file) => read(file, depth + 1)))
-    })
-  }
-  return CONFIGURATIONS.every((path) => read(path, 0)) ? folders : undefined
-}
-
-/** Expands a pattern of the form `DIRECTORY/*SUFFIX`. */
-function matching(disk: Reads, pattern: string): readonly string[] | undefined {
-  if (!/[*?[]/.test(pattern)) return [pattern]
-  const [, folder, suffix = ''] = /^([^*?[]*)\/\*([^*?[/]*)$/.exec(pattern) ?? []
-  if (folder === undefined) return undefined
-  const names = disk.stat(folder) === undefined ? [] : disk.list(folder)
-  return names?.filter((name) => name.endsWith(suffix)).map((name) => joinedPath(folder, name))
 }

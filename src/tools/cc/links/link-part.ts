@@ -1,4 +1,3 @@
-import { asBuffer } from '../../../base/data/bytes.ts'
 import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { isArchive, readArchive } from '../../../toolchain/formats/archive.ts'
 import { isElf } from '../../../toolchain/formats/elf.ts'
@@ -22,8 +21,7 @@ export type LinkPart =
 
 export const UNKNOWN_PART = { kind: 'unknown' } as const
 
-export function readLinkPart(file: Uint8Array): LinkPart {
-  const bytes = asBuffer(file)
+export function readLinkPart(bytes: Buffer): LinkPart {
   if (isArchive(bytes)) {
     const archive = readArchive(bytes)
     if (archive === undefined) return UNKNOWN_PART

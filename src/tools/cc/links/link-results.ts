@@ -1,6 +1,5 @@
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { sha256 } from '../../../base/data/digest.ts'
-import { listOf } from '../../../base/data/list-of.ts'
 import type { ActionResults } from '../../../cache/action-result.ts'
 import type { CompileCache } from '../../../cache/compile-cache.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
@@ -86,7 +85,7 @@ export class LinkResults {
     if (this.#components.results.find(key) === undefined) return undefined
     const bytes = await findManifest(this.#components.cache, { key, name: list.file }, NOT_SHARED, signal)
     const names = bytes && asBuffer(bytes).toString().split('\0').slice(1)
-    return listOf(names, list.namesMax, (name) => String(name))
+    return names && names.length <= list.namesMax ? names : undefined
   }
 
   async #store({ inputs, messages, report }: LinkKeys, result: CompileResult, costMs: number): Promise<void> {

@@ -1,32 +1,30 @@
 import { absolutePath, folderOf, isDevice } from '../../../base/paths/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
+import type { Reads } from '../../../inputs/reads.ts'
 import { joinedPath } from '../includes/header-name.ts'
-import type { LinkPart } from './link-part.ts'
+import { type LinkPart, readLinkPart, UNKNOWN_PART } from './link-part.ts'
 import type { LinkerAnswer } from './linker-answers.ts'
 import type { LibraryForm, LinkerInput } from './linker-call.ts'
 import type { LinkerQuery } from './linker-query.ts'
 import type { ScriptInput } from './linker-script.ts'
 
-export interface LinkWalkComponents {
-  readonly files: PathTable
-  readonly part: (entry: FileEntry) => LinkPart
-  readonly configuredFolders: () => readonly string[] | undefined
-}
-
-/** How much a link may read, since the agent blocks while it hashes new files. */
-export interface LinkLimits {
-  readonly filesMax: number
-  readonly fileMaxBytes: number
-  readonly totalMaxBytes: number
-}
+// The limits bound how much a link may read, since the agent blocks while it hashes new files.
+const MIB = 1024 * 1024
+/** A configure test reads a dozen of the compiler's own files and a few per library, and is too quick to hash LLVM. */
+export const TEST_LIMITS = { filesMax: 256, fileMaxBytes: 32 * MIB, totalMaxBytes: 512 * MIB }
+/** Hashing this much takes a second or two, once for each version of a file. */
+export const LINK_LIMITS = { filesMax: 16_384, fileMaxBytes: 256 * MIB, totalMaxBytes: 512 * MIB }
+/** Classified inputs, about 100 bytes each: those of the largest link, twice. */
+export const PARTS_MAX = 2 * LINK_LIMITS.filesMax
+const LINK_PART = { of: readLinkPart, keptMax: PARTS_MAX }
 
 export interface LinkWalkInit {
   readonly cwd: string
   readonly pass: number
   readonly query: LinkerQuery
   readonly answer: LinkerAnswer
-  readonly limits: LinkLimits
+  readonly limits: typeof LINK_LIMITS
   /** Whether the linker reads the dependencies of shared libraries. */
   readonly readsNeeded: boolean
 }
@@ -39,7 +37,7 @@ export class LinkWalk {
   readonly missing = new Set<FileEntry>()
   /** The objects and archives among `files`. */
   readonly linked = new Map<FileEntry, LinkPart>()
-  readonly #components: LinkWalkComponents
+  readonly #table: PathTable
   readonly #init: LinkWalkInit
   /** The library search path. */
   readonly #folders: readonly string[]
@@ -48,9 +46,10 @@ export class LinkWalk {
   readonly #shared = new Map<string, Shared>()
   readonly #machines = new Set<string>()
   #bytes = 0
+  #configured: readonly string[] | undefined
 
-  constructor(components: LinkWalkComponents, init: LinkWalkInit) {
-    this.#components = components
+  constructor(table: PathTable, init: LinkWalkInit) {
+    this.#table = table
     this.#init = init
     const { query, answer, cwd } = init
     const explicit = [...query.folders, ...answer.call.folders].map((path) => absolutePath(cwd, path))
@@ -162,14 +161,14 @@ export class LinkWalk {
 
   #loaderFolders(library: string, runPaths: readonly string[]): readonly string[] | undefined {
     const { query, answer, cwd } = this.#init
-    const configured = this.#components.configuredFolders()
+    this.#configured ??= configuredFolders(this.#table)
     const origins = [library, answer.call.outputs[0] ?? 'a.out'].map((path) => folderOf(absolutePath(cwd, path)))
     const named = [...answer.call.runPaths, ...query.loaderFolders, ...runPaths].flatMap((folder) =>
       origins.map((origin) => folder.replaceAll(/\$ORIGIN|\$\{ORIGIN\}/g, () => origin)),
     )
-    if (configured === undefined || named.some((folder) => folder.includes('$'))) return undefined
+    if (this.#configured === undefined || named.some((folder) => folder.includes('$'))) return undefined
     const given = named.map((folder) => absolutePath(cwd, folder))
-    return [...new Set([...given, ...configured, ...this.#folders, '/lib', '/usr/lib'])]
+    return [...new Set([...given, ...this.#configured, ...this.#folders, '/lib', '/usr/lib'])]
   }
 
   #dependency(name: string, folders: readonly string[]): boolean {
@@ -193,20 +192,20 @@ export class LinkWalk {
   /** Records an input file. Returns undefined if it is missing or unreadable, or exceeds a limit. */
   #take(path: string): FileEntry | undefined {
     const entry = this.#add(path)
-    return entry && this.#components.files.content(entry) && entry
+    return entry && this.#table.content(entry) && entry
   }
 
   /** Like `#take`. Parsing comes first, so that a new file is read and hashed only once. */
   #parse(path: string): { readonly entry: FileEntry; readonly part: LinkPart } | undefined {
     const entry = this.#add(path)
     if (entry === undefined) return undefined
-    const part = this.#components.part(entry)
-    return this.#components.files.content(entry) && { entry, part }
+    const part = this.#table.fact(entry, LINK_PART) ?? UNKNOWN_PART
+    return this.#table.content(entry) && { entry, part }
   }
 
   #add(path: string): FileEntry | undefined {
     const { pass, limits } = this.#init
-    const entry = this.#components.files.lookup(path, pass)
+    const entry = this.#table.lookup(path, pass)
     if (entry.stat === undefined || entry.stat.size > limits.fileMaxBytes) return undefined
     if (!this.files.has(entry)) this.#bytes += entry.stat.size
     this.files.add(entry)
@@ -216,8 +215,40 @@ export class LinkWalk {
 
   /** Returns the state of `path`, and records it as a failed lookup if it is absent. */
   #lookAt(path: string): FileEntry['state'] {
-    const entry = this.#components.files.lookup(path, this.#init.pass)
+    const entry = this.#table.lookup(path, this.#init.pass)
     if (entry.state === 'absent') this.missing.add(entry)
     return entry.state
   }
+}
+
+/** bfd reads the first of these that exists; the first is below its usual installation prefix. */
+const CONFIGURATIONS = ['/usr/etc/ld.so.conf', '/etc/ld.so.conf']
+const CONFIGURATION_MAX_BYTES = 64 * 1024
+const INCLUDE_MAX_DEPTH = 4
+
+/** The directories in `ld.so.conf`, where bfd looks for the dependencies of shared libraries. Undefined if unknown. */
+function configuredFolders(disk: Reads): readonly string[] | undefined {
+  const folders: string[] = []
+  const read = (path: string, depth: number): boolean => {
+    const text = disk.read(path, CONFIGURATION_MAX_BYTES)?.toString() ?? ''
+    return text.split('\n').every((line) => {
+      const [first = '', ...patterns] = line.replace(/#.*/, '').trim().split(/\s+/)
+      if (first !== 'include') {
+        if (first.startsWith('/')) folders.push(first.replace(/=.*/, ''))
+        return true
+      }
+      const included = patterns.map((pattern) => matching(disk, absolutePath(folderOf(path), pattern)))
+      return depth < INCLUDE_MAX_DEPTH && included.every((paths) => paths?.every((file) => read(file, depth + 1)))
+    })
+  }
+  return CONFIGURATIONS.every((path) => read(path, 0)) ? folders : undefined
+}
+
+/** Expands a pattern of the form `DIRECTORY/*SUFFIX`. */
+function matching(disk: Reads, pattern: string): readonly string[] | undefined {
+  if (!/[*?[]/.test(pattern)) return [pattern]
+  const [, folder, suffix = ''] = /^([^*?[]*)\/\*([^*?[/]*)$/.exec(pattern) ?? []
+  if (folder === undefined) return undefined
+  const names = disk.stat(folder) === undefined ? [] : disk.list(folder)
+  return names?.filter((name) => name.endsWith(suffix)).map((name) => joinedPath(folder, name))
 }

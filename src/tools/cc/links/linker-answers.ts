@@ -14,7 +14,6 @@ import { joinedPath } from '../includes/header-name.ts'
 import { areSpecsUnchanged, reportedSpecs, type SpecsState, specsState } from '../toolchain/reported-specs.ts'
 import { type LinkerCall, linkerSettings, parseLinkerCall } from './linker-call.ts'
 import type { LinkerQuery, LinkQuery } from './linker-query.ts'
-import { ltoDriverPaths } from './lto-driver-paths.ts'
 
 /** A driver's linker command and search directories. */
 export interface LinkerAnswer {
@@ -112,10 +111,8 @@ async function askDriver(
   const own = driverFolders(searched, 'programs')
   const collects = baseName(call.program) === 'collect2'
   const name = collects ? `ld${call.flavour === undefined ? '' : `.${call.flavour}`}` : baseName(call.program)
-  const linker = findProgram(
-    collects ? ((await ask(`-print-prog-name=${name}`))?.stdout.trim() ?? '') : call.program,
-    inPath,
-  )
+  const named = collects ? ((await ask(`-print-prog-name=${name}`))?.stdout.trim() ?? '') : call.program
+  const linker = findProgram(named, inPath)
   if (linker === undefined) return undefined
   const absentLinkers = candidatesBefore(linker, name, own, inPath)
   if (!absentLinkers.every(isAbsent)) return undefined
@@ -190,12 +187,7 @@ function findProgram(name: string, inPath: readonly string[]): string | undefine
 }
 
 /** Returns the paths tried before `linker`. gcc's `collect2` prefers other names in the driver's own directories. */
-function candidatesBefore(
-  linker: string,
-  name: string,
-  own: readonly string[],
-  inPath: readonly string[],
-): readonly string[] {
+function candidatesBefore(linker: string, name: string, own: readonly string[], inPath: readonly string[]): string[] {
   const searchDirs = [...own, ...inPath].map((folder) => joinedPath(folder, name))
   const preferred = own.flatMap((folder) => ['real-ld', 'collect-ld'].map((other) => joinedPath(folder, other)))
   return [...new Set([...preferred, ...searchDirs.slice(0, Math.max(searchDirs.indexOf(linker), 0))])]
@@ -205,4 +197,24 @@ function candidatesBefore(
 function emulation(printed: string): readonly string[] {
   const found = /\s"?-m(?:"?\s+"?|(?=aarch64|arm|elf))(\w+)"?\s/.exec(printed.slice(printed.lastIndexOf('\n ')))
   return found?.[1] === undefined ? [] : ['-m', found[1]]
+}
+
+/**
+ * Where gcc looks for programs and specs when `lto-wrapper` starts it again. It then inherits its own directories in
+ * variables, and appends its target and version to them once more. Takes the output of `-###` and `-print-search-dirs`.
+ */
+function ltoDriverPaths(linking: string, searched: string): readonly string[] {
+  const [, target, version] = /^install: .*\/([^/\n]+)\/([^/\n]+)\/$/m.exec(searched) ?? []
+  if (target === undefined) return []
+  const below = (variable: string, subdirectories: readonly string[], names: readonly string[]) => {
+    const directories = new Set(new RegExp(`^${variable}=(.*)$`, 'm').exec(linking)?.[1]?.split(':'))
+    const paths = subdirectories.flatMap((subdirectory) => names.map((name) => subdirectory + name))
+    return [...directories]
+      .filter((directory) => directory.startsWith('/'))
+      .flatMap((directory) => paths.map((path) => joinedPath(directory, path)))
+  }
+  return [
+    ...below('COMPILER_PATH', [`${target}/${version}/`, `${target}/`], ['lto1', 'as', `${target}-as`]),
+    ...below('LIBRARY_PATH', [`${target}/${version}/`, ''], ['specs']),
+  ]
 }

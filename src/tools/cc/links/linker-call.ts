@@ -2,22 +2,26 @@ import { driverCommands } from '../toolchain/driver-commands.ts'
 import { LINKER_OPTIONS, type LinkerOption } from './linker-options.ts'
 
 /** The parts of a driver's linker command that determine which files the linker reads and writes. */
-export interface LinkerCall {
-  /** The program that the driver starts: the linker, or `collect2`, which starts it. */
-  readonly program: string
-  /** The `-fuse-ld` value that `collect2` is given. */
-  readonly flavour: string | undefined
-  /** The linker's plugins, which every link loads. */
-  readonly plugins: readonly string[]
-  /** The `-L` directories, in search order. */
-  readonly folders: readonly string[]
-  /** The `-rpath` and `-rpath-link` directories, which may contain `$ORIGIN`. */
-  readonly runPaths: readonly string[]
-  /** The inputs in order, without the object compiled from the source. */
-  readonly inputs: readonly LinkerInput[]
-  /** The values of `-o`, and the other files that the linker writes. */
-  readonly outputs: readonly string[]
-  readonly extraOutputs: readonly string[]
+export type LinkerCall = Readonly<ReturnType<typeof emptyCall>>
+
+/** `program` is what the driver starts: the linker, or `collect2`, which starts it. */
+function emptyCall(program: string) {
+  return {
+    program,
+    /** The `-fuse-ld` value that `collect2` is given. */
+    flavour: undefined as string | undefined,
+    /** The linker's plugins, which every link loads. */
+    plugins: [] as string[],
+    /** The `-L` directories, in search order. */
+    folders: [] as string[],
+    /** The `-rpath` and `-rpath-link` directories, which may contain `$ORIGIN`. */
+    runPaths: [] as string[],
+    /** The inputs in order, without the object compiled from the source. */
+    inputs: [] as LinkerInput[],
+    /** The values of `-o`, and the other files that the linker writes. */
+    outputs: [] as string[],
+    extraOutputs: [] as string[],
+  }
 }
 
 export type LinkerInput =
@@ -54,7 +58,10 @@ export function linkerSettings(printed: string): readonly string[] {
 }
 
 function parseLinkerArgs(program: string, args: readonly string[]): LinkerCall | undefined {
-  const reader = new ArgsReader()
+  const call = emptyCall(program)
+  const pushed: LibraryForm[] = []
+  let form: LibraryForm = 'any'
+  let isStatic = false
   for (let at = 0; at < args.length; at += 1) {
     const arg = args[at] ?? ''
     if (arg.startsWith('@')) return undefined // A response file.
@@ -63,10 +70,46 @@ function parseLinkerArgs(program: string, args: readonly string[]): LinkerCall |
     const { option } = match
     const value = match.value ?? (option.value === 'required' ? args[++at] : '')
     if (value === undefined || value.startsWith('@') || option.accepts?.test(value) === false) return undefined
-    if (!reader.read(option, value)) return undefined
+    const { means } = option
+    switch (means) {
+      case 'input':
+      case 'script':
+        call.inputs.push({ kind: means === 'input' ? 'file' : means, path: value, form })
+        break
+      case 'library':
+        call.inputs.push({ kind: means, name: value, form })
+        break
+      case 'data':
+        call.inputs.push({ kind: means, path: value })
+        break
+      case 'runPaths':
+        call.runPaths.push(...value.split(':'))
+        break
+      case 'flavour':
+        call.flavour = value
+        break
+      // Linkers disagree here: for gold, `-static` applies to the whole command line.
+      case 'static':
+        if (call.inputs.some(({ kind }) => kind === 'library')) return undefined
+        isStatic = true
+        form = 'archive'
+        break
+      case 'archive':
+      case 'any':
+        if (means === 'any' && isStatic) return undefined
+        form = means
+        break
+      case 'push':
+        pushed.push(form)
+        break
+      case 'pop':
+        form = pushed.pop() ?? form
+        break
+      default:
+        if (means !== 'nothing') call[means].push(value)
+    }
   }
-  const { flavour, plugins, folders, runPaths, inputs, outputs, extraOutputs } = reader
-  return { program, flavour, plugins, folders, runPaths, inputs, outputs, extraOutputs }
+  return call
 }
 
 const INPUT: LinkerOption = { value: 'required', means: 'input', accepts: /^(?![=$])./ }
@@ -86,64 +129,4 @@ function matchOption(arg: string): Match | undefined {
     return option.value === 'none' && value !== undefined ? undefined : { option, value }
   const short = LINKER_OPTIONS.get(arg.charAt(1))
   return short?.joins?.test(arg) ? { option: short, value: arg.slice(2) } : undefined
-}
-
-class ArgsReader {
-  flavour: string | undefined
-  readonly plugins: string[] = []
-  readonly folders: string[] = []
-  readonly runPaths: string[] = []
-  readonly inputs: LinkerInput[] = []
-  readonly outputs: string[] = []
-  readonly extraOutputs: string[] = []
-  #form: LibraryForm = 'any'
-  #isStatic = false
-  readonly #pushed: LibraryForm[] = []
-
-  /** Returns false if linkers disagree on what the option means here. */
-  read({ means }: LinkerOption, value: string): boolean {
-    const form = this.#form
-    switch (means) {
-      case 'nothing':
-        break
-      case 'input':
-        this.inputs.push({ kind: 'file', path: value, form })
-        break
-      case 'library':
-        this.inputs.push({ kind: 'library', name: value, form })
-        break
-      case 'script':
-      case 'data':
-        this.inputs.push(means === 'data' ? { kind: means, path: value } : { kind: means, path: value, form })
-        break
-      case 'plugins':
-      case 'folders':
-      case 'outputs':
-      case 'extraOutputs':
-        this[means].push(value)
-        break
-      case 'runPaths':
-        this.runPaths.push(...value.split(':'))
-        break
-      case 'flavour':
-        this.flavour = value
-        break
-      case 'static':
-        // For gold, `-static` applies to the whole command line.
-        this.#isStatic = true
-        this.#form = 'archive'
-        return this.inputs.every(({ kind }) => kind !== 'library')
-      case 'archive':
-      case 'any':
-        this.#form = means
-        return means === 'archive' || !this.#isStatic
-      case 'push':
-        this.#pushed.push(form)
-        break
-      case 'pop':
-        this.#form = this.#pushed.pop() ?? form
-        break
-    }
-    return true
-  }
 }

@@ -1,8 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import type { TreeFile } from '../../../action/input-tree.ts'
-import type { LocalReason } from '../../../action/local-reason.ts'
 import { sha256 } from '../../../base/data/digest.ts'
-import { inFolder } from '../../../base/paths/file-name.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { pathsIn } from '../../../cache/inputs/input-paths.ts'
 import type { Planned, Untouched } from '../../../contract/tool.ts'
@@ -10,9 +8,8 @@ import type { Call } from '../../../execution/calls/call.ts'
 import { VERBATIM_READER } from '../../../execution/planning/delivery.ts'
 import { printed } from '../../../execution/remote/remote-result.ts'
 import type { TreeShipment } from '../../../execution/remote/shipment.ts'
+import type { KnownPeer } from '../../../scheduler/peers/peer-table.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import type { ActionDescription } from '../keys/action-key.ts'
-import { identityOf } from '../keys/identity.ts'
 import {
   type BackendOptions,
   backendArgs,
@@ -22,7 +19,7 @@ import {
   REMOTE_OUTPUT,
 } from '../thin-lto/backend-args.ts'
 import { parseModuleIndex } from '../thin-lto/module-index.ts'
-import { LTO_COST } from './lto-cost.ts'
+import { acceptSilent, partPlan, untouchedPart } from './part-plan.ts'
 import type { LtoComponents } from './split-link.ts'
 import type { ThinModule } from './thin-modules.ts'
 
@@ -49,8 +46,6 @@ export async function planBackend(
 ): Promise<Planned | Untouched> {
   const { cwd } = call.hello
   const subject = `${module.name} (ThinLTO)`
-  const described = { subject, isCompile: true }
-  const untouched = (reason: LocalReason): Untouched => ({ kind: 'untouched', ...described, reason, light: false })
   const index = parseModuleIndex(await readFile(init.index))
   if (index === undefined) throw new Error(`the index of ${module.name} has an unknown format`)
   const moduleAt = (path: string) => {
@@ -58,10 +53,8 @@ export async function planBackend(
     if (found === undefined) throw new Error(`the index of ${module.name} names a file that is no module`)
     return found
   }
-  await writeFile(
-    local.index,
-    index.renamed((path) => local.pathOf(moduleAt(path))),
-  )
+  const localIndex = index.renamed((path) => local.pathOf(moduleAt(path)))
+  await writeFile(local.index, localIndex)
 
   const inputs = [...new Set([module, ...index.paths.map(moduleAt)])].sort((a, b) => a.rank - b.rank)
   const nameOf = (input: ThinModule) => moduleName(inputs.indexOf(input))
@@ -70,8 +63,8 @@ export async function planBackend(
   const origins: string[] = []
   for (const input of inputs) {
     const contents = await input.contents()
-    if (contents === undefined) return untouched('unknown-language')
-    if (contents.readsFiles) return untouched('assembler-input')
+    if (contents === undefined) return untouchedPart(subject, 'unknown-language')
+    if (contents.readsFiles) return untouchedPart(subject, 'assembler-input')
     files.push(remoteFile(nameOf(input), contents))
     origins.push(...contents.origins)
   }
@@ -82,42 +75,29 @@ export async function planBackend(
   const compiler = toolchain.driver
   const contents: TreeShipment['contents'] = (at) =>
     at === 0 ? portable : files[at] && inputs[at - 1]?.read(files[at].digest)
-  const description: ActionDescription = { ...command, compiler, tree }
-  const step = { cwd, source: subject, output: subject }
   const check = new InputCheck(components, call.began)
-  const paths = {
-    files: pathsIn(
-      cwd,
-      inputs.map(({ path }) => path),
-    ),
-    probed: [],
-  }
+  const modulePaths = inputs.map(({ path }) => path)
+  const paths = { files: pathsIn(cwd, modulePaths), probed: [] }
   // An earlier backend of the link may have hashed a module.
-  const isUnchanged = async () =>
-    (await Promise.all(inputs.map((input) => input.isUnchanged()))).every(Boolean) && check.areUnchanged(paths)
+  const isUnchanged = () => inputs.every((input) => input.isUnchanged()) && check.areUnchanged(paths)
   call.times.treeMs = components.clock.now() - call.began.now
   return {
-    kind: 'action',
-    ...described,
-    action: {
+    ...partPlan(call, {
+      subject,
       command,
+      description: { ...command, compiler, tree },
       inputs: { kind: 'tree', compiler, tree, contents },
-      outputs: [{ path: REMOTE_OUTPUT, kind: 'object' }],
-      localOutputs: [local.output],
       origins,
-      size: { source: inFolder(cwd, subject), bytes: (await module.contents())?.bytes ?? 0, prior: LTO_COST },
-      identity: { ...identityOf(description), step },
-    },
+      bytes: (await module.contents())?.bytes ?? 0,
+      output: REMOTE_OUTPUT,
+      staged: local.output,
+    }),
     policy: { where: 'any', priority: 'build', retries: true, hedges: true, cache: { lookup: 'mesh', store: 'now' } },
     reader: VERBATIM_READER, // If a backend prints anything, the link runs again without a distributor.
     remote: {
       constraints: () => ({ only: new Set(backendPeers(components, toolchain).map(({ id }) => id)) }),
       actionFor: (action) => action,
-      accept({ exitCode, outputs, stdout, stderr }) {
-        if (exitCode !== 0) return 'remote-failed'
-        const result = { outputs, stdout, stderr }
-        return printed(result) ? 'remote-printed' : { result, readFrom: 'copies' }
-      },
+      accept: acceptSilent,
     },
     caching: {
       watchInputs: () => check.watch(paths),
@@ -126,22 +106,11 @@ export async function planBackend(
         return readFrom === 'copies' || (await isUnchanged()) ? undefined : { reason: 'changed' }
       },
     },
-    // The inputs are gone when a sample would be checked, so only `--verify` compares it.
-    comparison: { outputs: [REMOTE_OUTPUT], links: false, redirectedTo: undefined },
-    async deliver(launcher, { result, exitCode }) {
-      const object = result.outputs.get(REMOTE_OUTPUT)
-      if (object === undefined) return false
-      await launcher.write(local.output, 0o666, object)
-      return launcher.exit(exitCode)
-    },
   }
 }
 
 /** The peers that run backends with this toolchain. */
-export function backendPeers(
-  { peers, treePacker }: LtoComponents,
-  toolchain: Toolchain,
-): ReturnType<LtoComponents['peers']> {
+export function backendPeers({ peers, treePacker }: LtoComponents, toolchain: Toolchain): readonly KnownPeer[] {
   return peers().filter(
     ({ id, announcement }) =>
       treePacker.mayGoTo(id, toolchain) &&

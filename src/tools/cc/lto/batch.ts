@@ -1,7 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { copyFile, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { errnoOf, messageOf } from '../../../base/errors.ts'
-import type { Logger } from '../../../base/log.ts'
 import type { RemotePlan } from '../../../contract/action.ts'
 import type { Planned, RunPart, Untouched } from '../../../contract/tool.ts'
 import { BufferedLauncher } from '../../../execution/calls/buffered-launcher.ts'
@@ -9,6 +8,8 @@ import type { Call, LauncherCall, LocalLimit } from '../../../execution/calls/ca
 import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
 import { Lanes } from '../../../execution/planning/lanes.ts'
 import { printed } from '../../../execution/remote/remote-result.ts'
+import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import type { LtoComponents } from './split-link.ts'
 
 /** One piece of a link's code generation. */
 export interface BatchJob {
@@ -23,14 +24,10 @@ export interface BatchJob {
   plan(call: Call): Promise<Planned | Untouched>
 }
 
-export interface BatchComponents {
-  readonly log: Logger
-  readonly run: RunPart
-  /** How many of these jobs peers can run at once. */
-  readonly peerSlots: () => number
-}
+export type BatchComponents = Pick<LtoComponents, 'log' | 'dispatcher'> & { readonly run: RunPart }
 
 export interface BatchInit {
+  readonly toolchain: Pick<Toolchain, 'id'>
   /** The program that runs the jobs locally. */
   readonly compiler: string
   readonly jobs: readonly BatchJob[]
@@ -49,9 +46,7 @@ const ENDED = new Error('the link has ended')
 /** Runs all code generation jobs of a link, the largest first. Local ones run as children of the link's inner calls. */
 export class Batch {
   readonly #components: BatchComponents
-  readonly #jobs: readonly BatchJob[]
-  readonly #compiler: string
-  readonly #folder: string
+  readonly #init: BatchInit
   readonly #isSmall: boolean
   readonly #cancelled = new AbortController()
   readonly #lanes = new Lanes(() => this.#wake())
@@ -63,12 +58,10 @@ export class Batch {
   #backlogBytes: number
   #wake = () => {}
 
-  constructor(components: BatchComponents, { compiler, jobs, folder }: BatchInit) {
+  constructor(components: BatchComponents, init: BatchInit) {
     this.#components = components
-    this.#compiler = compiler
-    this.#folder = folder
-    this.#jobs = jobs.toSorted((a, b) => b.bytes - a.bytes)
-    this.#backlogBytes = jobs.reduce((sum, { bytes }) => sum + bytes, 0)
+    this.#init = init
+    this.#backlogBytes = init.jobs.reduce((sum, { bytes }) => sum + bytes, 0)
     this.#isSmall = this.#backlogBytes < SMALL_BYTES
     setMaxListeners(0, this.#cancelled.signal)
   }
@@ -98,16 +91,16 @@ export class Batch {
   async end(): Promise<void> {
     this.#cancelled.abort(ENDED)
     await this.#running
-    const paths = [this.#folder, ...this.#jobs.map(({ output }) => output)]
+    const paths = [this.#init.folder, ...this.#init.jobs.map(({ output }) => output)]
     await Promise.allSettled(paths.map((path) => rm(path, { force: true, recursive: true })))
   }
 
   /** Never rejects. */
   async #runAll(inner: LauncherCall): Promise<void> {
     const { signal } = this.#cancelled
-    inner.launcher.temporary(this.#folder)
+    inner.launcher.temporary(this.#init.folder)
     const started: Promise<void>[] = []
-    for (const job of this.#jobs) {
+    for (const job of this.#init.jobs.toSorted((a, b) => b.bytes - a.bytes)) {
       while (this.#unfinished > 0 && !this.#hasRoom()) await new Promise<void>((resolve) => (this.#wake = resolve))
       if (signal.aborted) break
       this.#backlogBytes -= job.bytes
@@ -115,12 +108,13 @@ export class Batch {
       await new Promise<void>((onPlanned) => started.push(this.#run(job, inner, onPlanned)))
     }
     await Promise.all(started)
-    await rm(this.#folder, { force: true, recursive: true }).catch(() => undefined) // `end` tries again.
+    await rm(this.#init.folder, { force: true, recursive: true }).catch(() => undefined) // `end` tries again.
   }
 
   #hasRoom(): boolean {
     const { wanted, room } = this.#lanes
-    return this.#unfinished - wanted < JOBS_PER_SLOT * this.#components.peerSlots() + Math.max(0, room)
+    const peerSlots = this.#components.dispatcher.slotsFor(this.#init.toolchain.id)
+    return this.#unfinished - wanted < JOBS_PER_SLOT * peerSlots + Math.max(0, room)
   }
 
   /** Tells the dispatcher of the jobs that wait here. */
@@ -138,12 +132,9 @@ export class Batch {
   async #run(job: BatchJob, inner: LauncherCall, onPlanned: () => void): Promise<void> {
     const { args, staged, output } = job
     const lanes = this.#lanes
-    const launcher = new BufferedLauncher(inner.launcher, {
-      compiler: this.#compiler,
-      args,
-      signal: this.#cancelled.signal,
-      run: lanes.run,
-    })
+    const { compiler } = this.#init
+    const { signal } = this.#cancelled
+    const launcher = new BufferedLauncher(inner.launcher, { compiler, args, signal, run: lanes.run })
     const localLimit: LocalLimit = { hold: lanes.hold, room: () => (this.#isSmall ? 0 : lanes.room) }
     const plan = async (call: Call) => this.#withBacklog(job, await job.plan(call).finally(onPlanned))
     this.#unfinished += 1
@@ -162,7 +153,7 @@ export class Batch {
       if (object === undefined) await move(staged, output)
       this.#done.set(output, { stdout, stderr, object })
     } catch (error) {
-      if (!this.#cancelled.signal.aborted)
+      if (!signal.aborted)
         this.#components.log.warn('a part of a link was left to the local compiler', { why: messageOf(error) })
     } finally {
       onPlanned()

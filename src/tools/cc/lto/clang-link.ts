@@ -110,13 +110,10 @@ class ClangLink implements SplitLink {
 
   /** Resolves to whether every backend has succeeded silently. */
   async #runBackends(inner: LauncherCall, run: RunPart): Promise<boolean> {
-    const components = this.#components
-    const { toolchain, slot } = this.#init
     const init = await this.#jobs(inner)
-    const peerSlots = () => components.dispatcher.slotsFor(toolchain.id)
-    const batch = new Batch({ ...components, run, peerSlots }, init)
+    const batch = new Batch({ ...this.#components, run }, init)
     this.#batch = batch
-    slot.release()
+    this.#init.slot.release()
     await batch.join(inner, localLanes())
     const results = await Promise.all(init.jobs.map(({ output }) => batch.collect(output)))
     return results.every((result) => result !== undefined && !printed(result))
@@ -153,6 +150,6 @@ class ClangLink implements SplitLink {
         plan: (call) => planBackend(this.#components, call, init),
       })
     }
-    return { compiler: toolchain.driver, jobs, folder }
+    return { toolchain, compiler: toolchain.driver, jobs, folder }
   }
 }

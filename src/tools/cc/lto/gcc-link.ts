@@ -10,6 +10,7 @@ import { expandResponseFiles } from '../calls/response-file.ts'
 import { Batch, type BatchInit, type BatchJob } from './batch.ts'
 import { prepareLtoCompiler } from './lto-compilers.ts'
 import { type LtransCall, ltransArgs, ltransObjection, parseLtransCall, partitionFiles } from './ltrans-call.ts'
+import { untouchedPart } from './part-plan.ts'
 import { planPartition } from './partition-plan.ts'
 import type { LinkInit, LtoComponents, SplitLink } from './split-link.ts'
 
@@ -58,11 +59,11 @@ class GccLink implements SplitLink {
     const { toolchain } = this.#init
     const options = await nativeTuning.concrete({ toolchain, compiler, args: ltrans.options, cwd })
     const reason = this.#mayRunOtherPrograms(inner) ? 'other-programs' : ltransObjection(options)
-    if (reason !== undefined) {
-      const subject = subjectOf(ltrans, ltrans.number)
-      return run(inner, async () => ({ kind: 'untouched', subject, isCompile: true, reason, light: false }))
-    }
-    const batch = this.#batchOf(inner, { ...ltrans, options }, run)
+    if (reason !== undefined) return run(inner, async () => untouchedPart(subjectOf(ltrans, ltrans.number), reason))
+    const batch = this.#batches.getOrInsertComputed(
+      ltrans.prefix,
+      () => new Batch({ ...this.#components, run }, this.#jobs(inner, { ...ltrans, options })),
+    )
     // gcc starts as many inner calls as it would have run compilers, so one local job for each keeps its parallelism.
     await batch.join(inner, 1)
     const printed = await batch.collect(inFolder(cwd, partitionFiles(ltrans.prefix, ltrans.number).output))
@@ -91,15 +92,6 @@ class GccLink implements SplitLink {
     )
   }
 
-  #batchOf(inner: LauncherCall, ltrans: LtransCall, run: RunPart): Batch {
-    const components = this.#components
-    const peerSlots = () => components.dispatcher.slotsFor(this.#init.toolchain.id)
-    const batch =
-      this.#batches.get(ltrans.prefix) ?? new Batch({ ...components, run, peerSlots }, this.#jobs(inner, ltrans))
-    this.#batches.set(ltrans.prefix, batch)
-    return batch
-  }
-
   /** All partitions have been written when lto-wrapper asks for the first. */
   #jobs({ hello: { compiler, cwd } }: LauncherCall, ltrans: LtransCall): BatchInit {
     const { options, prefix } = ltrans
@@ -110,7 +102,7 @@ class GccLink implements SplitLink {
     for (let number = 0; ; number += 1) {
       const { input, output } = partitionFiles(inFolder(cwd, prefix), number)
       const found = this.#components.table.stat(input)
-      if (typeof found !== 'object') return { compiler, jobs, folder }
+      if (typeof found !== 'object') return { toolchain, compiler, jobs, folder }
       const staged = join(folder, `${number}.o`)
       const subject = subjectOf(ltrans, number)
       jobs.push({

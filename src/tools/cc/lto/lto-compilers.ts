@@ -3,7 +3,7 @@ import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { TOOLCHAIN_SLOW_QUERY_MS } from '../../../base/limits/limits.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { Queries, Query } from '../../../toolchain/queries.ts'
-import type { Toolchain } from '../../../toolchain/toolchain.ts'
+import type { ToolchainReference } from '../../../toolchain/shipping/inventory.ts'
 import { isBinary } from '../../../toolchain/toolchain-driver.ts'
 import { digestOfFile, stampFile } from '../../../toolchain/toolchain-files.ts'
 
@@ -17,7 +17,7 @@ export interface LtoCompilersComponents {
 /** The digest of a toolchain's lto1 as it is now. Undefined if it has none. Never rejects. */
 export async function ltoCompilerDigest(
   { queries, table }: LtoCompilersComponents,
-  toolchain: Pick<Toolchain, 'id' | 'driver'>,
+  toolchain: ToolchainReference,
 ): Promise<Sha256Hex | undefined> {
   const path = await queries.ask(pathQuery(toolchain))
   const stamp = path !== undefined && isBinary(path) ? stampFile(path) : undefined
@@ -25,14 +25,11 @@ export async function ltoCompilerDigest(
 }
 
 /** Hashes a toolchain's lto1 in the background, once, so that the first link need not wait for that. */
-export function prepareLtoCompiler(
-  components: LtoCompilersComponents,
-  toolchain: Pick<Toolchain, 'id' | 'driver'>,
-): void {
+export function prepareLtoCompiler(components: LtoCompilersComponents, toolchain: ToolchainReference): void {
   if (components.queries.last(pathQuery(toolchain)) === undefined) void ltoCompilerDigest(components, toolchain)
 }
 
-function pathQuery({ id, driver }: Pick<Toolchain, 'id' | 'driver'>): Query<string | undefined> {
+function pathQuery({ id, driver }: ToolchainReference): Query<string | undefined> {
   return {
     kind: 'lto1',
     inputs: [id],

@@ -11,18 +11,15 @@ import { isConfigureTest } from '../calls/configure-test.ts'
 import { hasSpecsInLibraryPath, isRefusedEnvironment, replacesLinker } from '../calls/refused-environment.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { FAMILIES } from '../families/families.ts'
-import type { Family } from '../families/family.ts'
 import { compilerTool } from '../plans/compiler-tool.ts'
 import { untouched } from '../plans/parsed-compile.ts'
 import { splitClangLink } from './clang-link.ts'
 import { splitGccLink } from './gcc-link.ts'
 import { hasBytecode } from './lto-object.ts'
-import type { LtoComponents, SplitLink, Splitter } from './split-link.ts'
+import type { LtoComponents, SplitLink } from './split-link.ts'
 
-const SPLITTERS: Readonly<Record<Family['driver']['ltoInterface'], Splitter>> = {
-  'lto-wrapper': splitGccLink,
-  distributor: splitClangLink,
-}
+/** Each returns undefined for a link that has to run untouched. */
+const SPLITTERS = { 'lto-wrapper': splitGccLink, distributor: splitClangLink } as const
 
 const ENV_PROGRAM = '/usr/bin/env'
 /** These show the commands of a link, or keep its temporary files. */
@@ -90,13 +87,8 @@ export class LtoTool implements Tool {
     const isTest = [...sources.map(({ name }) => name), ...linkerInputs].some((name) => isConfigureTest(name, cwd))
     if (mode !== 'link' || asks || isTest) return undefined
     if (hasSpecsInLibraryPath({ family, toolchain, tool, args, cwd, env }, files)) return undefined
-    return SPLITTERS[FAMILIES[family].driver.ltoInterface](components, {
-      call,
-      toolchain,
-      args,
-      launcherPath: this.#launcherPath,
-      slot,
-    })
+    const split = SPLITTERS[FAMILIES[family].driver.ltoInterface]
+    return split(components, { call, toolchain, args, launcherPath: this.#launcherPath, slot })
   }
 }
 

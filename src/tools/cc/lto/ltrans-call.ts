@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { baseName } from '../../../base/paths/file-name.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
@@ -77,7 +78,5 @@ export function ltransObjection(options: readonly string[]): LocalReason | undef
 /** The worker's side: whether a peer's arguments compile a partition, and do nothing else. */
 export function isPortableLtrans(args: readonly string[]): boolean {
   const options = args.slice(2, -4)
-  const expected = ltransArgs(options, PORTABLE_FILES)
-  const isSame = expected.length === args.length && expected.every((arg, at) => arg === args[at])
-  return isSame && ltransObjection(options) === undefined
+  return isDeepStrictEqual(args, ltransArgs(options, PORTABLE_FILES)) && ltransObjection(options) === undefined
 }

@@ -1,5 +1,4 @@
 import { readFile } from 'node:fs/promises'
-import type { LocalReason } from '../../../action/local-reason.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
@@ -13,14 +12,12 @@ import { type TextShipment, textShipment } from '../../../execution/remote/shipm
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { shippedWithoutLocale } from '../calls/environment.ts'
-import type { ActionDescription } from '../keys/action-key.ts'
-import { identityOf } from '../keys/identity.ts'
 import { readerOf } from '../plans/diagnostics.ts'
 import { refusedByWorkers } from '../plans/worker-limits.ts'
 import { ltoCompilerDigest } from './lto-compilers.ts'
-import { LTO_COST } from './lto-cost.ts'
 import { readLtoObject } from './lto-object.ts'
 import { ltransArgs, PORTABLE_FILES } from './ltrans-call.ts'
+import { acceptSilent, partPlan, untouchedPart } from './part-plan.ts'
 import type { LtoComponents } from './split-link.ts'
 
 export interface PartitionInit {
@@ -41,16 +38,14 @@ export async function planPartition(
 ): Promise<Planned | Untouched> {
   const { toolchain, subject, options, input, staged } = init
   const { cwd } = call.hello
-  const described = { subject, isCompile: true }
-  const local = (reason: LocalReason): Untouched => ({ kind: 'untouched', ...described, reason, light: false })
   const lto1 = await ltoCompilerDigest(components, toolchain)
-  if (lto1 === undefined) return local('unknown-compiler')
+  if (lto1 === undefined) return untouchedPart(subject, 'unknown-compiler')
   const contents = await readFile(input)
   const bytes = contents.length
-  if (bytes > INPUT_MAX_BYTES) return local('input-too-large')
+  if (bytes > INPUT_MAX_BYTES) return untouchedPart(subject, 'input-too-large')
   const partition = readLtoObject(contents)
-  if (partition === undefined) return local('unknown-language')
-  if (partition.readsFiles) return local('assembler-input')
+  if (partition === undefined) return untouchedPart(subject, 'unknown-language')
+  if (partition.readsFiles) return untouchedPart(subject, 'assembler-input')
 
   const { output } = PORTABLE_FILES
   const args = ltransArgs(options, PORTABLE_FILES)
@@ -59,26 +54,15 @@ export async function planPartition(
     { path: inFolder(cwd, PORTABLE_FILES.input), digest: partition.digest, bytes, mtimeSeconds: 0 },
     { path: 'lto1', digest: lto1, bytes: 0, mtimeSeconds: 0 },
   ]
-  const tree = { files, links: [], folders: [] }
-  const description: ActionDescription = { ...command, compiler: 'lto1', tree }
-  const step = { cwd, source: subject, output: subject }
+  const description = { ...command, compiler: 'lto1', tree: { files, links: [], folders: [] } }
+  const action = { command: { ...command, lto1 }, inputs: undefined, origins: partition.sources }
   const noneIsAble = components.peers().length > 0 && ablePeers(components, toolchain).size === 0
   const refused = refusedByWorkers(call, [])
   const check = new InputCheck(components, call.began)
   const paths = { files: pathsIn(cwd, [input]), probed: [] }
   call.times.treeMs = components.clock.now() - call.began.now
   return {
-    kind: 'action',
-    ...described,
-    action: {
-      command: { ...command, lto1 },
-      inputs: undefined,
-      outputs: [{ path: output, kind: 'object' }],
-      localOutputs: [staged],
-      origins: partition.sources,
-      size: { source: inFolder(cwd, subject), bytes, prior: LTO_COST },
-      identity: { ...identityOf(description), step },
-    },
+    ...partPlan(call, { ...action, subject, description, bytes, output, staged }),
     policy: {
       where: 'any',
       priority: 'build',
@@ -99,14 +83,6 @@ export async function planPartition(
         return uncachedFor(doubt) ?? ((await ltoCompilerDigest(components, toolchain)) === lto1 ? undefined : UNPROVEN)
       },
     },
-    // The input is gone when a sample would be checked, so only `--verify` compares it.
-    comparison: { outputs: [output], links: false, redirectedTo: undefined },
-    async deliver(launcher, { result, exitCode }) {
-      const object = result.outputs.get(output)
-      if (object === undefined) return false
-      await launcher.write(staged, 0o666, object)
-      return launcher.exit(exitCode)
-    },
   }
 }
 
@@ -119,13 +95,7 @@ function remotePlan(components: LtoComponents, { toolchain, input }: PartitionIn
       return undefined
     },
     actionFor: (action) => inputs && { ...action, inputs },
-    accept({ exitCode, outputs, stdout, stderr }) {
-      if (exitCode !== 0) return 'remote-failed'
-      // A worker lacks the sources that diagnostics quote.
-      return printed({ stdout, stderr })
-        ? 'remote-printed'
-        : { result: { outputs, stdout, stderr }, readFrom: 'copies' }
-    },
+    accept: acceptSilent,
   }
 }
 

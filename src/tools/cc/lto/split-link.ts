@@ -27,9 +27,3 @@ export interface LinkInit {
 export interface LtoComponents extends CcComponents {
   readonly dispatcher: Pick<Dispatcher, 'slotsFor'>
 }
-
-/** Returns undefined for a link that has to run untouched. */
-export type Splitter = (
-  components: LtoComponents,
-  init: LinkInit,
-) => Promise<SplitLink | undefined> | SplitLink | undefined

@@ -8,7 +8,7 @@ import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { readBitcodeModule } from '../thin-lto/bitcode-module.ts'
-import { type ArchiveFiles, type LinkedModule, THIN_ARCHIVE_MAGIC } from '../thin-lto/module-order.ts'
+import type { ArchiveFiles, LinkedModule } from '../thin-lto/module-order.ts'
 
 export interface ModuleContents {
   readonly digest: Sha256Hex
@@ -47,7 +47,7 @@ export class ThinModule {
     return bytes !== undefined && sha256(bytes) === digest ? bytes : undefined
   }
 
-  async isUnchanged(): Promise<boolean> {
+  isUnchanged(): boolean {
     return this.#stamp !== undefined && this.#stamp === stampOf(this.path)
   }
 
@@ -67,6 +67,8 @@ function stampOf(path: string): string | undefined {
   const found = ifThere(() => statWithExactInode(path)) // A file that is gone has changed.
   return found && statStamp(found)
 }
+
+const THIN_ARCHIVE_MAGIC = '!<thin>\n'
 
 /** The archives of a link that runs in `cwd`. */
 export function archiveFiles(cwd: string): ArchiveFiles {

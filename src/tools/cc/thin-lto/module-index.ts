@@ -1,8 +1,14 @@
 import { unlessMalformed } from '../../../base/data/bytes.ts'
-import { BITCODE_MAGIC, type Block, ENTER_BLOCK, enterBlock } from '../../../toolchain/formats/bitstream.ts'
-import { PLAIN_RECORD, RecordReader } from '../../../toolchain/formats/bitstream-records.ts'
-import { type BitcodeRecord, readRecords, writeRecords } from './records.ts'
-import { sortedSummaries } from './sorted-summaries.ts'
+import {
+  BITCODE_MAGIC,
+  BitWriter,
+  type Block,
+  ENTER_BLOCK,
+  enterBlock,
+  RECORD_WIDTH,
+} from '../../../toolchain/formats/bitstream.ts'
+import { END_BLOCK, PLAIN_RECORD, RecordReader } from '../../../toolchain/formats/bitstream-records.ts'
+import { type BitcodeRecord, sortedSummaries } from './sorted-summaries.ts'
 
 /** The summary index of one ThinLTO backend job. It names the job's own module and those that it imports from. */
 export interface ModuleIndex {
@@ -56,4 +62,25 @@ function withRecords(bytes: Buffer, outer: Block, block: Block, records: readonl
   result.writeUInt32LE(body.length / 4, block.start - 4)
   result.writeUInt32LE(bytes.readUInt32LE(outer.start - 4) + (result.length - bytes.length) / 4, outer.start - 4)
   return result
+}
+
+/** The records of a block without inner blocks. Throws a `RangeError` unless `writeRecords` can reproduce them. */
+function readRecords(reader: RecordReader, block: Block): readonly BitcodeRecord[] {
+  return reader.records(block).map(({ code, operands, blob }) => {
+    const record = [code, ...operands]
+    if (blob !== undefined || !record.every(Number.isSafeInteger)) throw new RangeError('a record cannot be rewritten')
+    return record
+  })
+}
+
+/** The body of a block with these records, without abbreviations. */
+function writeRecords(records: readonly BitcodeRecord[], width: number): Buffer {
+  const writer = new BitWriter()
+  for (const [code = 0, ...fields] of records) {
+    writer.fixed(PLAIN_RECORD, width)
+    for (const field of [code, fields.length, ...fields]) writer.variable(field, RECORD_WIDTH)
+  }
+  writer.fixed(END_BLOCK, width)
+  writer.align()
+  return writer.bytes()
 }

@@ -1,4 +1,5 @@
 import { posix } from 'node:path'
+import { listArchive } from '../../../toolchain/formats/archive.ts'
 import type { LldCommand } from './lld-command.ts'
 
 /** Paths are relative to the link's working directory. */
@@ -67,28 +68,14 @@ function foundArchives({ libraries, folders }: LldCommand, files: ArchiveFiles):
   })
 }
 
-export const THIN_ARCHIVE_MAGIC = '!<thin>\n'
-const HEADER_BYTES = 60
-
-/** A thin archive holds only a symbol table, a table of paths named `//`, and a header for each member. */
 function thinMembers(origin: string, bytes: Buffer | undefined): readonly LinkedModule[] {
-  const members: LinkedModule[] = []
-  let table: Buffer = Buffer.alloc(0)
-  for (
-    let at = THIN_ARCHIVE_MAGIC.length;
-    bytes !== undefined && at + HEADER_BYTES <= bytes.length;
-    at += HEADER_BYTES
-  ) {
-    const [, start] = /^\/(\d+)/.exec(bytes.toString('latin1', at, at + 16)) ?? []
-    if (start === undefined) {
-      const size = Number(/^\d+/.exec(bytes.toString('latin1', at + 48, at + 58))?.[0] ?? bytes.length)
-      table = bytes.subarray(at + HEADER_BYTES, at + HEADER_BYTES + size)
-      at += size + (size % 2)
-      continue
-    }
-    const stored = table.toString('utf8', Number(start), table.indexOf('/\n', Number(start)))
-    const path = posix.isAbsolute(stored) ? posix.normalize(stored) : posix.join(posix.dirname(origin), stored)
-    members.push({ path, origin, name: `${origin}(${posix.basename(stored)} at ${at})` })
-  }
-  return members
+  const { paths = [], headers = [] } =
+    (bytes && listArchive((from, to) => bytes.subarray(from, to), bytes.length)) ?? {}
+  // The other headers are those of its symbols and of its table of paths.
+  const offsets = headers.filter((at) => /^\/\d/.test(bytes?.toString('latin1', at, at + 2) ?? ''))
+  return paths.map((stored, index) => ({
+    path: posix.isAbsolute(stored) ? posix.normalize(stored) : posix.join(posix.dirname(origin), stored),
+    origin,
+    name: `${origin}(${posix.basename(stored)} at ${offsets[index]})`,
+  }))
 }

@@ -1,4 +1,5 @@
-import type { BitcodeRecord } from './records.ts'
+/** A record's code, followed by its fields. */
+export type BitcodeRecord = readonly number[]
 
 /** Record codes, from llvm/Bitcode/LLVMBitCodes.h. */
 const FUNCTION = 5

@@ -37,7 +37,7 @@ export async function probeLinker(components: LinkerProbeComponents, link: MachO
   let folder: string | undefined
   try {
     folder = await realpath(await mkdtemp(join(components.temporaryFolder, 'hybridgrid-linker-')))
-    return await new LinkerProbe(components, link, folder).run()
+    return await probeIn(folder, components, link)
   } catch (error) {
     return messageOf(error)
   } finally {
@@ -45,82 +45,64 @@ export async function probeLinker(components: LinkerProbeComponents, link: MachO
   }
 }
 
-class LinkerProbe {
-  readonly #components: LinkerProbeComponents
-  readonly #link: MachOLink
-  readonly #folder: string
-  readonly #env: Record<string, string>
-
-  constructor(components: LinkerProbeComponents, link: MachOLink, folder: string) {
-    this.#components = components
-    this.#link = link
-    this.#folder = folder
-    this.#env = { ...queryEnv(link.setup.variables, link.path), TMPDIR: folder }
-  }
-
-  async run(): Promise<string | undefined> {
-    const { inputs, files } = this.#components
-    const { compiler, args, programs } = this.#link.setup
-    const cwd = this.#folder
-    for (const [name, text] of Object.entries(SOURCES)) await writeFile(join(cwd, name), text)
-    for (const name of ['first', 'second']) await mkdir(join(cwd, name))
-    // A C++ driver would otherwise compile them as C++, and mangle `puts`.
-    await this.#drive('-x', 'c', '-c', '-g', '-O3', '-flto', 'main.c')
-    await this.#drive('-x', 'c', '-c', '-g', 'native.c', 'member.c', 'changed.c')
-    const ar = (await this.#drive('-print-prog-name=ar')).trim()
-    await this.#prepare(ar, TIMES[0])
-    const env = new Map(Object.entries(this.#env))
-    const own = await inputs.machO.find({ compiler, args: [...args, ...PROBE_ARGS], cwd, env })
-    if (typeof own === 'string') return own
-    if (own.setup.programs !== programs) return 'the compiler uses another linker in another directory'
-
-    const plain = await this.#linked()
-    const listed = await this.#linked(...dependencyInfoArgs('report'))
-    if (!plain.equals(listed)) return 'two links of the same objects gave different programs'
-    const report = parseDependencyInfo(await readFile(join(cwd, 'report')).catch(() => Buffer.alloc(0)))
-    if (report === undefined) return 'the linker wrote no readable list of its inputs'
-    const omitted = omittedFrom(report)
-    if (omitted !== undefined) return `the linker's list of inputs omits ${omitted}`
-
-    await this.#prepare(ar, TIMES[1])
-    const restored = withObjectTimes(listed, objectTimes(files, cwd))
-    const fresh = withoutUuid(await this.#linked())
-    if (fresh === undefined || restored === undefined || !withoutUuid(restored)?.equals(fresh))
-      return 'a restored program differs from a new link of objects with newer times'
-
-    const state = () => JSON.stringify(inputs.ofPaths(cwd, [...report.inputs, ...report.missing])?.files)
-    const before = state()
-    await copyFile(join(cwd, 'changed.o'), join(cwd, 'member.o'))
-    await this.#prepare(ar, TIMES[1])
-    const changed = state()
-    await copyFile(join(cwd, LIBRARY), join(cwd, SHADOWING_LIBRARY))
-    return new Set([before, changed, state()]).size === 3 ? undefined : 'a change to a library was not noticed'
-  }
-
-  /** Gives the objects a time, and makes the library from one of them. */
-  async #prepare(ar: string, seconds: number): Promise<void> {
-    for (const name of ['main.o', 'native.o', 'member.o']) await utimes(join(this.#folder, name), seconds, seconds)
-    await rm(join(this.#folder, LIBRARY), { force: true })
-    await this.#run(ar, 'rcs', LIBRARY, 'member.o')
-  }
-
-  async #linked(...added: readonly string[]): Promise<Buffer> {
-    const program = join(this.#folder, 'probe')
-    await rm(program, { force: true })
-    await this.#drive(...added, ...PROBE_ARGS)
-    return readFile(program)
-  }
-
-  #drive(...args: readonly string[]): Promise<string> {
-    return this.#run(this.#link.setup.compiler, ...this.#link.setup.args, ...args)
-  }
-
-  async #run(...argv: readonly string[]): Promise<string> {
-    const init = { cwd: this.#folder, env: this.#env, withinMs: STEP_MAX_MS }
-    const answer = await this.#components.processes.ask(argv, init)
+async function probeIn(cwd: string, { inputs, files, processes }: LinkerProbeComponents, { setup, path }: MachOLink) {
+  const { compiler, args, programs } = setup
+  const env = { ...queryEnv(setup.variables, path), TMPDIR: cwd }
+  const run = async (...argv: readonly string[]) => {
+    const answer = await processes.ask(argv, { cwd, env, withinMs: STEP_MAX_MS })
     if (answer?.exitCode === 0) return answer.stdout
     throw new Error(`${argv[0]} failed: ${answer?.stderr.trim().split('\n')[0] ?? 'it did not start or did not end'}`)
   }
+  const drive = (...more: readonly string[]) => run(compiler, ...args, ...more)
+  /** Gives the objects a time, and makes the library from one of them. */
+  const prepare = async (ar: string, seconds: number) => {
+    for (const name of ['main.o', 'native.o', 'member.o']) await utimes(join(cwd, name), seconds, seconds)
+    await rm(join(cwd, LIBRARY), { force: true })
+    await run(ar, 'rcs', LIBRARY, 'member.o')
+  }
+  const linked = async (...added: readonly string[]) => {
+    await rm(join(cwd, 'probe'), { force: true })
+    await drive(...added, ...PROBE_ARGS)
+    return readFile(join(cwd, 'probe'))
+  }
+
+  for (const [name, text] of Object.entries(SOURCES)) await writeFile(join(cwd, name), text)
+  for (const name of ['first', 'second']) await mkdir(join(cwd, name))
+  // A C++ driver would otherwise compile them as C++, and mangle `puts`.
+  await drive('-x', 'c', '-c', '-g', '-O3', '-flto', 'main.c')
+  await drive('-x', 'c', '-c', '-g', 'native.c', 'member.c', 'changed.c')
+  const ar = (await drive('-print-prog-name=ar')).trim()
+  await prepare(ar, TIMES[0])
+  const own = await inputs.machO.find({
+    compiler,
+    args: [...args, ...PROBE_ARGS],
+    cwd,
+    env: new Map(Object.entries(env)),
+  })
+  if (typeof own === 'string') return own
+  if (own.setup.programs !== programs) return 'the compiler uses another linker in another directory'
+
+  const plain = await linked()
+  const listed = await linked(...dependencyInfoArgs('report'))
+  if (!plain.equals(listed)) return 'two links of the same objects gave different programs'
+  const report = parseDependencyInfo(await readFile(join(cwd, 'report')).catch(() => Buffer.alloc(0)))
+  if (report === undefined) return 'the linker wrote no readable list of its inputs'
+  const omitted = omittedFrom(report)
+  if (omitted !== undefined) return `the linker's list of inputs omits ${omitted}`
+
+  await prepare(ar, TIMES[1])
+  const restored = withObjectTimes(listed, objectTimes(files, cwd))
+  const fresh = withoutUuid(await linked())
+  if (fresh === undefined || restored === undefined || !withoutUuid(restored)?.equals(fresh))
+    return 'a restored program differs from a new link of objects with newer times'
+
+  const state = () => JSON.stringify(inputs.ofPaths(cwd, [...report.inputs, ...report.missing])?.files)
+  const before = state()
+  await copyFile(join(cwd, 'changed.o'), join(cwd, 'member.o'))
+  await prepare(ar, TIMES[1])
+  const changed = state()
+  await copyFile(join(cwd, LIBRARY), join(cwd, SHADOWING_LIBRARY))
+  return new Set([before, changed, state()]).size === 3 ? undefined : 'a change to a library was not noticed'
 }
 
 function omittedFrom({ inputs, missing }: DependencyInfo): string | undefined {

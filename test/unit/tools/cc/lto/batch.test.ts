@@ -7,6 +7,7 @@ import { untilAborted } from '../../../../../src/base/async/until-aborted.ts'
 import { silentLog } from '../../../../../src/base/log.ts'
 import type { RunPart } from '../../../../../src/contract/tool.ts'
 import type { LauncherCall } from '../../../../../src/execution/calls/call.ts'
+import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
 import { Batch } from '../../../../../src/tools/cc/lto/batch.ts'
 import { eventually } from '../../../../lab/eventually.ts'
 
@@ -42,8 +43,8 @@ function batchOf(t: TestContext, sizes: readonly number[], peerSlots = 0) {
       ({ kind: 'untouched', subject: `${size}`, isCompile: true, reason: 'no-peers', light: false }) as const,
   }))
   const batch = new Batch(
-    { log: silentLog, run, peerSlots: () => peerSlots },
-    { compiler: 'gcc', jobs, folder: staging },
+    { log: silentLog, run, dispatcher: { slotsFor: () => peerSlots } },
+    { toolchain: { id: 'gcc' as ToolchainId }, compiler: 'gcc', jobs, folder: staging },
   )
   const enter = (closed = new AbortController().signal) =>
     batch.join(
