@@ -121,17 +121,3 @@ export function topLevelBlocks(bytes: Uint8Array): readonly Block[] {
 
 /** The width of the chunks in a record without an abbreviation. */
 export const RECORD_WIDTH = 6
-
-/**
- * Returns a test for whether bitcode has `text` in a record without an abbreviation, which is how it stores assembly.
- * Records begin at any bit, so each of the eight shifts is searched for, less the partial bytes at its ends.
- */
-export function recordSearch(text: string): (bitcode: Buffer) => boolean {
-  const patterns = Array.from({ length: 8 }, (_, shift) => {
-    const writer = new BitWriter()
-    writer.fixed(0, shift)
-    for (const code of Buffer.from(text)) writer.variable(code, RECORD_WIDTH)
-    return writer.bytes().subarray(1, -1)
-  })
-  return (bitcode) => patterns.some((pattern) => bitcode.includes(pattern))
-}

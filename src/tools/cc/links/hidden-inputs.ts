@@ -1,3 +1,4 @@
+import { lazy } from '../../../base/collections/memoize.ts'
 import { type ElfSection, elfSections } from '../../../toolchain/formats/elf.ts'
 import { mayReadFiles } from '../lto/lto-object.ts'
 import { assemblerObjection } from '../option-allowlist/assembler.ts'
@@ -31,19 +32,17 @@ function hasUnknownOptions(options: string): boolean {
   return options.includes("=native'") || assemblerObjection(forAssembler) !== undefined
 }
 
-function hasHiddenInputsInBitcode(bitcode: Buffer): boolean {
-  bitcodePattern ??= new RegExp(
-    [
-      ...['.incbin', '.include'].map((directive) => [...directive].flatMap(asOperand)),
-      [...'dependent-libraries'].flatMap((character) => bitsOf(character.charCodeAt(0), 8)),
-    ]
-      .flatMap(atEveryBit)
-      .join('|'),
-  )
-  return bitcodePattern.test(bitcode.toString('latin1'))
-}
+const DIRECTIVES = ['.incbin', '.include'].map((directive) => [...directive].flatMap(asOperand))
+const LIBRARIES = [...'dependent-libraries'].flatMap((character) => bitsOf(character.charCodeAt(0), 8))
 
-let bitcodePattern: RegExp | undefined
+const hasHiddenInputsInBitcode = bitSearch([...DIRECTIVES, LIBRARIES])
+/** Whether the assembly in LLVM bitcode may read other files. */
+export const mayAssembleFiles = bitSearch(DIRECTIVES)
+
+function bitSearch(sequences: readonly (readonly Bit[])[]): (bitcode: Buffer) => boolean {
+  const pattern = lazy(() => new RegExp(sequences.flatMap(atEveryBit).join('|')))
+  return (bitcode) => pattern().test(bitcode.toString('latin1'))
+}
 
 /** Undefined matches both values. */
 type Bit = number | undefined

@@ -5,9 +5,9 @@ import {
   ENTER_BLOCK,
   enterBlock,
   RECORD_WIDTH,
-  recordSearch,
   STRINGS_BLOCK,
 } from '../../../toolchain/formats/bitstream.ts'
+import { mayAssembleFiles } from '../links/hidden-inputs.ts'
 
 /** What decides where a module's code may be generated. */
 export interface BitcodeModule {
@@ -22,9 +22,6 @@ const SYMBOLS_BLOCK = 25
 const SOURCE_FIELD = 52
 /** These blocks define one abbreviation, and use it for one blob. */
 const BITS_BEFORE_BLOB = 24
-
-const DIRECTIVES = ['.incbin', '.include']
-let searches: readonly ((bitcode: Buffer) => boolean)[] | undefined
 
 /** Undefined unless the bytes are bitcode with a symbol table. */
 export function readBitcodeModule(bytes: Buffer): BitcodeModule | undefined {
@@ -46,7 +43,6 @@ export function readBitcodeModule(bytes: Buffer): BitcodeModule | undefined {
     if (symbols === undefined || strings === undefined) return undefined
     const start = symbols.readUInt32LE(SOURCE_FIELD)
     const source = strings.toString('utf8', start, start + symbols.readUInt32LE(SOURCE_FIELD + 4))
-    searches ??= DIRECTIVES.flatMap((name) => [name, name.toUpperCase()]).map(recordSearch)
-    return { source, readsFiles: searches.some((isIn) => isIn(bytes)) }
+    return { source, readsFiles: mayAssembleFiles(bytes) }
   })
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BitWriter, RECORD_WIDTH, recordSearch } from '../../../../../src/toolchain/formats/bitstream.ts'
+import { BitWriter, RECORD_WIDTH } from '../../../../../src/toolchain/formats/bitstream.ts'
+import { mayAssembleFiles } from '../../../../../src/tools/cc/links/hidden-inputs.ts'
 import {
   areBackendArgs,
   backendArgs,
@@ -70,8 +71,7 @@ test('damaged bitcode is refused or read, and never throws', () => {
   }
 })
 
-test('assembly is found at every bit offset', () => {
-  const isIn = recordSearch('.incbin')
+test('assembly is found at every bit offset, in any case', () => {
   const record = (shift: number, text: string) => {
     const writer = new BitWriter()
     writer.fixed(2 ** shift - 1, shift)
@@ -79,7 +79,12 @@ test('assembly is found at every bit offset', () => {
     return writer.bytes()
   }
   for (let shift = 0; shift < 16; shift++)
-    assert.deepEqual([isIn(record(shift, '.incbin "x"')), isIn(record(shift, '.int 1; incl'))], [true, false])
+    assert.deepEqual(
+      ['.incbin "x"', '.IncBin "x"', '.INCLUDE "x"', '.int 1; incl'].map((text) =>
+        mayAssembleFiles(record(shift, text)),
+      ),
+      [true, true, true, false],
+    )
 })
 
 const COMMON = '/bin/clang -c --target=x86_64-pc-linux-gnu -O2 -faddrsig -ffunction-sections -fdata-sections -fpic'
@@ -150,4 +155,16 @@ test('members of archives sort by the paths of their archives, if those are cert
   assert.deepEqual(order(['m.o', 'z/x.a'], 'm.o', x, z), ['a/libz.a(z.o at 8)', 'm.o', 'z/x.a(x.o at 8)'])
   assert.equal(order(['y/x.a', 'z/x.a'], x), undefined)
   assert.equal(order(['m.o'], 'other.o'), undefined)
+})
+
+test('members of thin archives are named by their offsets', () => {
+  const header = (name: string, bytes: number) => `${name.padEnd(48)}${String(bytes).padEnd(10)}\`\n`
+  const table = '../y.o/\n/abs/x.o/\n'
+  const archive = `!<thin>\n${header('/', 4)}\0\0\0\0${header('//', table.length)}${table}${header('/0', 9)}${header('/8', 9)}`
+  const files = { exists: () => false, thinArchive: () => Buffer.from(archive) }
+  const command = { inputs: ['lib/t.a'], libraries: [], folders: [], passed: [] }
+  assert.deepEqual(inProcessOrder(['y.o', '/abs/x.o'], command, files), [
+    { path: '/abs/x.o', origin: 'lib/t.a', name: 'lib/t.a(x.o at 210)' },
+    { path: 'y.o', origin: 'lib/t.a', name: 'lib/t.a(y.o at 150)' },
+  ])
 })
