@@ -1,13 +1,10 @@
 import { open, realpath } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { loaderOf } from './program-loader.ts'
-import type { ToolchainProcesses } from './toolchain-process.ts'
+import type { ProbeComponents } from './toolchain-probe.ts'
 import { askToIdentify, broken } from './toolchain-query.ts'
 
-export interface LoaderComponents {
-  readonly processes: ToolchainProcesses
-  readonly temporaryFolder: string
-}
+export type LoaderComponents = Omit<ProbeComponents, 'pathFolders'>
 
 export interface LoadedLibraries {
   /** Undefined for a static program, and for a file that is not an ELF program. */

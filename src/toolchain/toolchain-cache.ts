@@ -30,7 +30,7 @@ export async function readToolchainFiles(file: string): Promise<readonly FileSta
 }
 
 function toolchainsIn(saved: unknown): readonly KnownToolchain[] {
-  if (!isListOfAny(saved)) return []
+  if (!listOfAll(anything)(saved)) return []
   // Version 0.1 also saved programs that it could not identify.
   const known = saved.filter((each) => !isUnidentified(each))
   return known.every(isKnown) ? known.slice(0, TOOLCHAIN_PATHS_MAX) : []
@@ -50,9 +50,9 @@ async function contentOf(file: string): Promise<{ readonly version?: unknown; re
   return isContent(content) ? content : undefined
 }
 
+const listOfAll = <T>(item: Shape<T>) => list(item, Number.POSITIVE_INFINITY)
 const anything = (_value: unknown): _value is unknown => true
 const isContent = fields({ version: anything, known: anything })
-const isListOfAny = list(anything, Number.POSITIVE_INFINITY)
 const isUnidentified = fields({ toolchain: (value: unknown): value is undefined => value === undefined })
 
 const isStamp: Shape<FileStamp> = fields({ path: text, dev: text, ino: text, size: text, mtimeNs: text, ctimeNs: text })
@@ -69,18 +69,11 @@ const isToolchain: Shape<AnyToolchain> = fields({
   configurable: added(flag),
 })
 
-const isStampList = list(isStamp, Number.POSITIVE_INFINITY)
-
 const isKnown: Shape<KnownToolchain> = fields({
   path: text,
   toolchain: isToolchain,
-  files: (value): value is readonly FileStamp[] => isStampList(value) && value.length > 0,
-  absent: list(text, Number.POSITIVE_INFINITY),
-  configFolders: added(
-    list(
-      fields<ConfigFolder>({ path: text, suffix: added(text), names: list(text, Number.POSITIVE_INFINITY) }),
-      Number.POSITIVE_INFINITY,
-    ),
-  ),
-  fromPath: list(fields<ProgramFromPath>({ name: text, file: added(isStamp) }), Number.POSITIVE_INFINITY),
+  files: (value): value is readonly FileStamp[] => listOfAll(isStamp)(value) && value.length > 0,
+  absent: listOfAll(text),
+  configFolders: added(listOfAll(fields<ConfigFolder>({ path: text, suffix: added(text), names: listOfAll(text) }))),
+  fromPath: listOfAll(fields<ProgramFromPath>({ name: text, file: added(isStamp) })),
 })

@@ -2,8 +2,7 @@ import type { PathTable } from '../inputs/path-table.ts'
 import type { ConfigFolder } from './config-folders.ts'
 import type { AnyToolchain, Toolchain } from './toolchain.ts'
 import type { FileStamp } from './toolchain-files.ts'
-import type { ToolchainProbe } from './toolchain-probe.ts'
-import type { ToolchainProcesses } from './toolchain-process.ts'
+import type { ProbeComponents, ToolchainProbe } from './toolchain-probe.ts'
 
 /** How the toolchains of one tool are found, identified and tested. */
 export interface ToolchainKind {
@@ -34,13 +33,8 @@ export interface ToolchainKind {
 /** The kind of the toolchain with this driver. */
 export type KindOf = (driver: string) => ToolchainKind
 
-export interface ToolchainComponents {
-  readonly processes: ToolchainProcesses
+export interface ToolchainComponents extends ProbeComponents {
   readonly table: PathTable
-  /** The PATH in which the driver looks up programs that it runs by name. */
-  readonly pathFolders: readonly string[]
-  /** Where the probe is compiled. */
-  readonly temporaryFolder: string
 }
 
 /** The file system state that an identity depends on. While it is unchanged, so is the toolchain. */

@@ -21,6 +21,7 @@ export interface ProbeComponents {
   readonly processes: ToolchainProcesses
   /** The PATH in which the driver looks up programs that it runs by name. */
   readonly pathFolders: readonly string[]
+  /** Where the probe is compiled. */
   readonly temporaryFolder: string
 }
 

@@ -1,7 +1,6 @@
 import { delimiter, dirname } from 'node:path'
 import { STORES } from '../action/shown-paths.ts'
 import { withDeadline } from '../base/async/deadline.ts'
-import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import type { PathState } from '../base/files/path-states.ts'
 import { StatTrust } from '../base/files/stat-trust.ts'
@@ -13,7 +12,6 @@ import {
   TOOLCHAIN_RETRY_MIN_MS,
   TOOLCHAINS_MAX,
 } from '../base/limits/limits.ts'
-import type { Logger } from '../base/log.ts'
 import { isOtherTool } from '../base/programs/tool-names.ts'
 import { noting } from '../inputs/dependencies.ts'
 import { PathTable } from '../inputs/path-table.ts'
@@ -26,28 +24,19 @@ import { pathFolders, programFolders } from './program-folders.ts'
 import type { ToolchainRegistryComponents, ToolchainRegistryInit } from './registry-components.ts'
 import type { CompilerStart, Identifying, Unidentified } from './registry-entries.ts'
 import { removeScratchFolders, scratchParent } from './scratch-folder.ts'
-import { stableIdentity } from './stable-identity.ts'
 import { StoreAssemblers } from './store-assemblers.ts'
 import { type AnyToolchain, hasFamily, type Toolchain, type ToolchainId } from './toolchain.ts'
 import { type KnownToolchain, readToolchainCache, writeToolchainCache } from './toolchain-cache.ts'
-import { areProof, watchContents } from './toolchain-contents.ts'
+import { areProof, stableIdentity, toolchainPathStates, watchContents } from './toolchain-dependencies.ts'
 import { discoverDrivers, searchFolders } from './toolchain-discovery.ts'
 import { findBehindWrappers, findDriver, isNameOf } from './toolchain-driver.ts'
 import { AsyncStatCache, areSamePrograms, areUnchanged, type FileStamp, stampFile } from './toolchain-files.ts'
-import type { KindOf, ToolchainComponents, ToolchainDependencies } from './toolchain-kind.ts'
-import { toolchainPathStates } from './toolchain-path-states.ts'
-import { type ToolchainProcesses, toolchainProcesses } from './toolchain-process.ts'
+import type { ToolchainComponents, ToolchainDependencies } from './toolchain-kind.ts'
+import { toolchainProcesses } from './toolchain-process.ts'
 
 /** Tracks this machine's compilers and detects upgrades, for both the client and the worker. */
 export class ToolchainRegistry {
-  readonly #clock: Clock
-  readonly #log: Logger
-  readonly #kindOf: KindOf
-  readonly #processes: ToolchainProcesses
-  readonly #untilIdle: NonNullable<ToolchainRegistryComponents['untilIdle']>
-  readonly #wantsUnused: () => boolean
-  readonly #table: PathTable
-  readonly #statTrust: StatTrust
+  readonly #components: Required<ToolchainRegistryComponents>
   readonly #contentChecks = new WeakMap<ToolchainDependencies, () => Promise<boolean>>()
   readonly #assemblers: StoreAssemblers
   readonly #init: ToolchainRegistryInit
@@ -65,27 +54,11 @@ export class ToolchainRegistry {
   #loaded: Promise<void> | undefined
   #saving: Promise<void> = Promise.resolve()
 
-  constructor(
-    {
-      clock,
-      log,
-      kindOf,
-      processes = toolchainProcesses,
-      statTrust = new StatTrust({ clock }),
-      table = new PathTable({ files: systemSyncFiles(statTrust), clock }),
-      wantsUnused = () => true,
-      untilIdle = async () => undefined,
-    }: ToolchainRegistryComponents,
-    init: ToolchainRegistryInit,
-  ) {
-    this.#clock = clock
-    this.#log = log
-    this.#kindOf = kindOf
-    this.#processes = processes
-    this.#untilIdle = untilIdle
-    this.#wantsUnused = wantsUnused
-    this.#statTrust = statTrust
-    this.#table = table
+  constructor(components: ToolchainRegistryComponents, init: ToolchainRegistryInit) {
+    const { clock, processes = toolchainProcesses, wantsUnused = () => true, untilIdle = async () => {} } = components
+    const statTrust = components.statTrust ?? new StatTrust({ clock })
+    const table = components.table ?? new PathTable({ files: systemSyncFiles(statTrust), clock })
+    this.#components = { ...components, processes, statTrust, table, wantsUnused, untilIdle }
     this.#assemblers = new StoreAssemblers(init.stores ?? STORES)
     this.#init = init
     this.#pathFolders = init.pathFolders ?? (process.env['PATH'] ?? '').split(delimiter)
@@ -176,25 +149,26 @@ export class ToolchainRegistry {
   async look(stopping?: AbortSignal): Promise<void> {
     this.#loaded ??= this.#load()
     await this.#loaded
+    const { clock, table, kindOf, wantsUnused, untilIdle } = this.#components
     const files = new AsyncStatCache()
     const folders = searchFolders(this.#pathFolders, this.#init.moreFolders?.())
     const contents = await files.contentsOf(folders)
     const isNew = contents !== this.#searched.contents
     for (const entry of [...this.#entries.values()]) {
       if (stopping?.aborted) return
-      const isDue = entry.toolchain === undefined && (isNew || this.#clock.now() >= entry.retryAt)
+      const isDue = entry.toolchain === undefined && (isNew || clock.now() >= entry.retryAt)
       const isSame = !isDue && (await files.confirms(entry.files, entry.absent))
-      if (!isSame || !haveSameConfigFiles(this.#table, entry.configFolders ?? [])) await this.#identify(entry.path).soon
+      if (!isSame || !haveSameConfigFiles(table, entry.configFolders ?? [])) await this.#identify(entry.path).soon
     }
     // After a change, the next scan searches again: a compiler may have been added just after this listing.
     const isDue = isNew || this.#searched.isDue
     this.#searched = { contents, isDue }
-    if (!isDue || !this.#wantsUnused()) return
-    this.#discovered = discoverDrivers(folders, (path) => !this.#kindOf(path).findOnDemand)
+    if (!isDue || !wantsUnused()) return
+    this.#discovered = discoverDrivers(folders, (path) => !kindOf(path).findOnDemand)
     for (const path of this.#discovered) {
       // Each identification takes 0.1 s of CPU, which would compete with the node's first build.
-      if (!this.#entries.has(path)) await this.#untilIdle(stopping)
-      if (stopping?.aborted || !this.#wantsUnused()) return
+      if (!this.#entries.has(path)) await untilIdle(stopping)
+      if (stopping?.aborted || !wantsUnused()) return
       await this.ofProgram(path)
     }
     this.#discovered = []
@@ -203,17 +177,16 @@ export class ToolchainRegistry {
 
   /** Whether the call's environment selects a compiler, assembler or library that is not the identified toolchain's. */
   runsOtherPrograms({ compiler, args, cwd, env }: CompilerStart): boolean {
+    const { table } = this.#components
     const folders = () => pathFolders(env.get('PATH'), cwd)
     const entry = this.#entries.get(compiler)
-    if (selectsOtherLibraries(this.#table, entry?.files ?? [], { cwd, env })) return true
+    if (selectsOtherLibraries(table, entry?.files ?? [], { cwd, env })) return true
     if (env.has(SHELL_START_VARIABLE) && startedByScript(compiler) !== undefined) return true
     if (this.#wrappers.has(compiler) && findDriver(compiler, folders()) !== entry?.toolchain?.driver) return true
     return (entry?.fromPath ?? []).some(({ name, file }) => {
       if (name === 'objcopy' && !args.some((arg) => arg.startsWith('-gsplit-dwarf'))) return false
       const path = findInCallPath(name, env, cwd)
-      return (
-        path !== file?.path && !areSamePrograms(this.#table, path === undefined ? undefined : stampFile(path), file)
-      )
+      return path !== file?.path && !areSamePrograms(table, path === undefined ? undefined : stampFile(path), file)
     })
   }
 
@@ -225,17 +198,13 @@ export class ToolchainRegistry {
 
   /** The text whose digest is the toolchain's ID; undefined if the compiler has changed. */
   async identityOf({ id, driver }: AnyToolchain): Promise<string | undefined> {
-    const identified = await this.#kindOf(driver).identify(this.#probing(driver), driver)
+    const identified = await this.#components.kindOf(driver).identify(this.#probing(driver), driver)
     return identified?.toolchain.id === id ? identified.identity : undefined
   }
 
   #probing(path: string): ToolchainComponents {
-    return {
-      processes: this.#processes,
-      table: this.#table,
-      pathFolders: programFolders({ driver: path, assemblerFolder: this.#assemblers.folderFor(path) }),
-      temporaryFolder: scratchParent(dirname(this.#init.cacheFile)),
-    }
+    const pathFolders = programFolders({ driver: path, assemblerFolder: this.#assemblers.folderFor(path) })
+    return { ...this.#components, pathFolders, temporaryFolder: scratchParent(dirname(this.#init.cacheFile)) }
   }
 
   #identify(path: string): Identifying {
@@ -243,13 +212,14 @@ export class ToolchainRegistry {
     if (running !== undefined) return running
     const former = this.#entries.get(path)?.toolchain
     const done = this.#identifyNow(path).finally(() => this.#identifying.delete(path))
-    const { patienceMs = TOOLCHAIN_PATIENCE_MS } = this.#kindOf(path)
-    const soon = withDeadline(this.#clock, patienceMs, undefined, () => done).catch(() => undefined)
+    const { patienceMs = TOOLCHAIN_PATIENCE_MS } = this.#components.kindOf(path)
+    const soon = withDeadline(this.#components.clock, patienceMs, undefined, () => done).catch(() => undefined)
     this.#identifying.set(path, { former, done, soon })
     return { former, done, soon }
   }
 
   async #identifyNow(path: string): Promise<AnyToolchain | undefined> {
+    const { clock, log, kindOf } = this.#components
     const own = stampFile(path) // Stamp first, so that a concurrent change is noticed next time.
     const before = this.#entries.get(path)
     // An outdated toolchain must be neither announced nor run. An unidentified entry stays until there is an answer, so
@@ -262,14 +232,14 @@ export class ToolchainRegistry {
       if (started !== path) return this.#adopt(path, own, await this.#current(started))
       if (found !== undefined && found.driver !== path) {
         const linked = await this.#current(found.driver)
-        const { dependsOnName } = this.#kindOf(linked?.toolchain.driver ?? path)
+        const { dependsOnName } = kindOf(linked?.toolchain.driver ?? path)
         const differs =
           linked && (await dependsOnName?.(this.#probing(linked.toolchain.driver), linked.toolchain, path))
         if (!differs) return this.#adopt(path, own, linked)
       }
       const assemblerFolder = this.#assemblers.folderFor(path)
-      const identify = () => this.#kindOf(path).identify(this.#probing(path), path)
-      const identified = found && (await stableIdentity(this.#clock, identify))
+      const identify = () => kindOf(path).identify(this.#probing(path), path)
+      const identified = found && (await stableIdentity(clock, identify))
       if (identified !== undefined) {
         const toolchain = { ...identified.toolchain, ...(assemblerFolder && { assemblerFolder }) }
         return this.#remember(path, own, { ...identified, toolchain })
@@ -279,13 +249,9 @@ export class ToolchainRegistry {
       if (this.#stopped) return undefined
       const unknown = this.#failure(path, own, messageOf(error))
       this.#store(unknown)
-      const { why, pauseMs } = unknown
+      const { why, pauseMs: againInMs } = unknown
       const isNewFailure = before === undefined || before.toolchain !== undefined || before.why !== why
-      this.#log[isNewFailure ? 'warn' : 'debug']('a compiler could not be identified', {
-        path,
-        why,
-        againInMs: pauseMs,
-      })
+      log[isNewFailure ? 'warn' : 'debug']('a compiler could not be identified', { path, why, againInMs })
     }
     return undefined
   }
@@ -308,8 +274,8 @@ export class ToolchainRegistry {
     const { toolchain, files, absent, fromPath, configFolders } = found
     const others = files.filter((file) => file.path !== path)
     const entry = { path, toolchain, files: [own, ...others], absent, fromPath, configFolders }
-    if (!areProof(this.#statTrust, entry.files))
-      this.#contentChecks.set(entry, watchContents({ statTrust: this.#statTrust, table: this.#table }, entry.files))
+    if (!areProof(this.#components.statTrust, entry.files))
+      this.#contentChecks.set(entry, watchContents(this.#components, entry.files))
     this.#store(entry)
     this.#save()
     return toolchain
@@ -319,7 +285,7 @@ export class ToolchainRegistry {
     const before = this.#entries.get(path)
     const isSame = before !== undefined && before.toolchain === undefined && this.#isValid(before)
     const pauseMs = isSame ? Math.min(2 * before.pauseMs, TOOLCHAIN_RETRY_MAX_MS) : TOOLCHAIN_RETRY_MIN_MS
-    const retryAt = this.#clock.now() + pauseMs
+    const retryAt = this.#components.clock.now() + pauseMs
     return { path, toolchain: undefined, files: [own], absent: [], fromPath: [], why, retryAt, pauseMs }
   }
 
@@ -357,27 +323,26 @@ export class ToolchainRegistry {
 
   async #isCurrent(entry: KnownToolchain | Unidentified): Promise<boolean> {
     if (!this.#isValid(entry)) return false
-    return (
-      entry.toolchain === undefined || (this.#contentChecks.get(entry)?.() ?? areProof(this.#statTrust, entry.files))
-    )
+    if (entry.toolchain === undefined) return true
+    return this.#contentChecks.get(entry)?.() ?? areProof(this.#components.statTrust, entry.files)
   }
 
   #isValid({ files, absent, configFolders = [] }: ToolchainDependencies): boolean {
+    const { table } = this.#components
     return (
-      areUnchanged(files) &&
-      !absent.some((path) => this.#table.exists(path)) &&
-      haveSameConfigFiles(this.#table, configFolders)
+      areUnchanged(files) && !absent.some((path) => table.exists(path)) && haveSameConfigFiles(table, configFolders)
     )
   }
 
   #save(): void {
+    const { log } = this.#components
     this.#saving = this.#saving
       .then(async () => {
         const identified = [...this.#entries.values()].filter((each) => each.toolchain !== undefined)
         if (await writeToolchainCache(this.#init.cacheFile, identified)) return
-        this.#log.info('toolchains are not saved: the file belongs to a later version', { file: this.#init.cacheFile })
+        log.info('toolchains are not saved: the file belongs to a later version', { file: this.#init.cacheFile })
       })
-      .catch((error: unknown) => this.#log.debug('toolchains could not be saved', { why: messageOf(error) }))
+      .catch((error: unknown) => log.debug('toolchains could not be saved', { why: messageOf(error) }))
   }
 
   /** Resolves when all pending writes of the cache file are done. */

@@ -1,4 +1,4 @@
-import { bitstreamRecords } from './bitstream-records.ts'
+import { bitstreamRecords } from './bitstream.ts'
 import { objectState } from './object-formats.ts'
 
 /** A file that a successful command writes. */

@@ -1,20 +1,17 @@
 import { lstatSync, readlinkSync, realpathSync } from 'node:fs'
 import { posix } from 'node:path'
 import type { PathTable } from '../../inputs/path-table.ts'
-import { loadedLibraries } from '../loaded-libraries.ts'
+import { type LoaderComponents, loadedLibraries } from '../loaded-libraries.ts'
 import type { AnyToolchain } from '../toolchain.ts'
 import { digestOfFile, type FileStamp, stampFile } from '../toolchain-files.ts'
 import type { KindOf } from '../toolchain-kind.ts'
-import type { ToolchainProcesses } from '../toolchain-process.ts'
 import { isInventory, type ToolchainFile, type ToolchainInventory } from './inventory.ts'
 import { probeInstalled } from './inventory-probe.ts'
 
-export interface InventoryComponents {
+export interface InventoryComponents extends LoaderComponents {
   readonly kindOf: KindOf
-  readonly processes: ToolchainProcesses
   readonly table: PathTable
   readonly toolchains: { partsOf(toolchain: AnyToolchain): readonly string[] }
-  readonly temporaryFolder: string
 }
 
 /** An inventory, and the state of the files that it was made from. */
@@ -70,10 +67,7 @@ function optionalParts(names: readonly string[], parts: readonly string[]): Read
 }
 
 /** The loaders and shared libraries of the programs among `parts`, and the directories that the libraries are in. */
-async function librariesOf(
-  components: InventoryComponents,
-  parts: readonly string[],
-): Promise<{ readonly files: readonly string[]; readonly folders: readonly string[] }> {
+async function librariesOf(components: LoaderComponents, parts: readonly string[]) {
   const files = new Set<string>()
   const byName = new Map<string, string>()
   const programs = new Set(parts.map((path) => realpathSync.native(path)))

@@ -1,6 +1,5 @@
 import { dirname, join } from 'node:path'
 import { stateFile } from '../../../base/state/state-files.ts'
-import type { RunInNode } from '../../../execution/serving/run-in-node.ts'
 import { disk } from '../../../inputs/reads.ts'
 import type { ClientHost } from '../../host.ts'
 import { AfterEdits } from './after-edits.ts'
@@ -9,18 +8,9 @@ import { PausedCompilers } from './paused-compilers.ts'
 import { Trust } from './trust.ts'
 
 /** What a node needs for `--incremental`. */
-export interface IncrementalComponents {
-  readonly settings: { readonly incremental: boolean }
-  /** The build of pause.c. Undefined where that cannot be used. */
-  readonly preloadPath: string | undefined
-  readonly paused: PausedCompilers
-  readonly afterEdits: AfterEdits
-  readonly trust: Trust
-  readonly notices: Notices
-  readonly runInBackground: RunInNode
-}
+export type IncrementalComponents = Readonly<ReturnType<typeof incrementalComponents>>
 
-export function incrementalComponents(host: ClientHost): IncrementalComponents {
+export function incrementalComponents(host: ClientHost) {
   const { log, settings, stateDirectory, stops, flushes, launcherPath = '/', runInBackground } = host
   const path = join(dirname(launcherPath), 'pause.so')
   // LD_PRELOAD splits at spaces and colons, and expands `$`.
@@ -33,6 +23,7 @@ export function incrementalComponents(host: ClientHost): IncrementalComponents {
     await Promise.all([afterEdits.stop(), paused.stop()])
     await trust.flush()
   })
+  // The build of pause.c. Undefined where that cannot be used.
   const preloadPath = isUsable ? path : undefined
   return { settings, preloadPath, paused, afterEdits, trust, notices: new Notices(), runInBackground }
 }

@@ -38,14 +38,8 @@ export async function planIncremental(
   const { incremental } = components
   const { options, launcher, hello } = call
   // `--verify` and `--recache` ask for the plain compiler's result.
-  if (
-    incremental === undefined ||
-    !isWanted(incremental, call) ||
-    options.verify ||
-    options.recache ||
-    launcher?.isRecording
-  )
-    return undefined
+  const wantsPlain = options.verify || options.recache || launcher?.isRecording
+  if (incremental === undefined || !isWanted(incremental, call) || wantsPlain) return undefined
   const { preloadPath, notices, trust } = incremental
   const { id, family } = compile.job.toolchain
   const objection =
@@ -57,10 +51,8 @@ export async function planIncremental(
   const command = pausedCommandOf(components, call, compile)
   const source = command && compile.tree?.shipment.contents(0)
   if (command === undefined || source === undefined) return undefined
-  return new IncrementalCompile(
-    { ...components, ...incremental, preloadPath },
-    { call, compile, command, source },
-  ).plan()
+  const init = { call, compile, command, source }
+  return new IncrementalCompile({ ...components, ...incremental, preloadPath }, init).plan()
 }
 
 /** Whether to suggest the option. C has too few headers to gain much. */

@@ -92,11 +92,7 @@ const OBJECT = '\0\0'
  * built for several programs then needs only one compile. Dependency files and Windows debug information record the
  * path; the other options that record it already keep a result from moving.
  */
-export function freeName({
-  args,
-  outputs = [],
-  root,
-}: Pick<ActionDescription, 'args' | 'outputs' | 'root'>): string | undefined {
+export function freeName({ args, outputs = [], root }: ActionDescription): string | undefined {
   const [name, ...others] = outputs
   if (root === undefined || name === undefined || others.length > 0 || args.some((arg) => DEBUG_INFO.test(arg)))
     return undefined

@@ -19,13 +19,12 @@ import { compilePaths, examineDirectories, isFileNaming, type SharingObstacle } 
 import { locationOf, relocatedForm } from './project-location.ts'
 import { isTemporary } from './temporary-directories.ts'
 
-const isKey = (value: unknown): value is ActionKey => isSha256(value)
 const texts = list(text, MANIFEST_MAX_BYTES)
 
 /** Leads from a layout's digest to a result, which thus keeps the one key that workers and the result rules know it by. */
 const isLayoutManifest = fields({
   digest: text,
-  key: isKey,
+  key: (value: unknown): value is ActionKey => isSha256(value),
   site: added(fields({ root: text, cwd: text, freeName: added(text) })),
   directories: texts,
   outputs: texts,
@@ -69,21 +68,13 @@ export function layoutLookups(
       const { obstacles, relaxed } = examined()
       const isWaived = ({ cause, directory = '' }: SharingObstacle) =>
         relaxed.includes(directory) && (cause === 'debug-info' || (found === 'nothing' && isTemporary(directory)))
-      return sharingAdvice(
-        compileFacts,
-        description.root,
-        found,
-        obstacles.filter((each) => !isWaived(each)),
-      )
+      const binding = obstacles.filter((each) => !isWaived(each))
+      return sharingAdvice(compileFacts, description.root, found, binding)
     },
 
     async *lookups({ recent, find, expectsMiss }: Manifests): AsyncIterable<Lookup> {
       const found = new Set<ActionKey>()
-      async function* lookupsOf(
-        { layout, check }: OwnLayout,
-        earlier: LayoutManifest,
-        where?: Pick<Lookup, 'isLocal'>,
-      ) {
+      async function* lookupsOf({ layout, check }: OwnLayout, earlier: LayoutManifest, where?: { isLocal: true }) {
         const there = relocatedForm(earlier.site, earlier.outputs)
         let isWithheld = false
         const fromStored = (stored: CompileResult) => {

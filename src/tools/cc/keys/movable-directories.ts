@@ -114,13 +114,8 @@ export type CompilePaths = ReturnType<typeof compilePaths>
 
 /** The paths that a compile is given, and those that it may record. */
 export function compilePaths(compileFacts: DirectoryFacts) {
-  const {
-    invocation: { source, options },
-    cwd,
-    tree,
-    outputs,
-    layoutOf,
-  } = compileFacts
+  const { invocation, cwd, tree, outputs, layoutOf } = compileFacts
+  const { source, options } = invocation
   const { searched, hasDwarf } = pathOptions(options)
   const lists = includeLists(compileFacts, [source, ...searched])
   const named = [source, ...searched, ...lists.flatMap(({ paths }) => paths)]
@@ -195,11 +190,8 @@ function* commonObstacles(compileFacts: DirectoryFacts, paths: CompilePaths): Ge
   )
   for (const option of unproved) yield { cause: 'option', detail: option.args.join(' ') }
   const optimizes = (args.findLast((arg) => arg.startsWith('-O')) ?? '-O0') !== '-O0'
-  if (
-    optimizes &&
-    FAMILIES[invocation.family].outputs.variesDwoId &&
-    extraOutputs.some((path) => path.endsWith('.dwo'))
-  )
+  const variesDwoId = optimizes && FAMILIES[invocation.family].outputs.variesDwoId
+  if (variesDwoId && extraOutputs.some((path) => path.endsWith('.dwo')))
     yield { cause: 'option', detail: '-gsplit-dwarf' }
   const extra =
     extraOutputs.find((path) => !path.endsWith('.dwo')) ?? extraInputs.find((path) => !precompiled.includes(path))
@@ -240,10 +232,8 @@ function* obstaclesOf(
   for (const variable of env)
     if (variable.includes(directory)) yield { cause: 'variable', detail: variable.split('=')[0] }
   for (const path of [...named, ...outputs]) if (path.startsWith('=')) yield { cause: 'path', detail: path }
-  const target = ruleNameWith(
-    invocation.dependency?.args.filter((arg) => !paths.isRelative(arg) && !outputs.includes(arg)),
-    directory,
-  )
+  const ruleArgs = invocation.dependency?.args.filter((arg) => !paths.isRelative(arg) && !outputs.includes(arg))
+  const target = ruleNameWith(ruleArgs, directory)
   if (target !== undefined) yield { cause: 'path', detail: target }
   for (const { option, detail, map } of pathOptions(options).withSlash) {
     const isNamed = map ? map.to.startsWith(directory) : detail.includes(directory)

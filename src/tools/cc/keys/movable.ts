@@ -88,11 +88,8 @@ function isMovable(compileFacts: CompileFacts, root: string): boolean {
   if (!outputs.every((name) => staysInside(name, { cwd, root }))) return false
   const paths = [source, ...options.flatMap(({ path }) => path ?? [])]
   if (!paths.every((path) => staysInside(path, { cwd, root }))) return false
-  if (
-    !options.every((option) => isKnown(option, root) || isIgnored(option, invocation)) ||
-    ruleNameWith(invocation.dependency?.args, root) !== undefined
-  )
-    return false
+  if (!options.every((option) => isKnown(option, root) || isIgnored(option, invocation))) return false
+  if (ruleNameWith(invocation.dependency?.args, root) !== undefined) return false
 
   const namesRoot = paths.some((path) => path.startsWith(root))
   if (mayResolveRelativePaths(compileFacts)) return false

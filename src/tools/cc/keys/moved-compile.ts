@@ -60,10 +60,8 @@ export function movedCompile(
     if (rule === undefined) return undefined
     contents.set(name, rule)
   }
-  return withMovedDiagnostics(
-    movedOutputs(result, (name) => name, contents),
-    move,
-  )
+  const moved = movedOutputs(result, (name) => name, contents)
+  return withMovedDiagnostics(moved, move)
 }
 
 /**

@@ -12,7 +12,7 @@ export function movedDependencies(
   const rule = readRule(text)
   if (rule === undefined) return undefined
   const [targets, names] = [rule.targets.map(move), rule.names.map(move)]
-  if (!targets.every(isName) || !names.every(isName)) return undefined
+  if (!targets.every((name) => name !== undefined) || !names.every((name) => name !== undefined)) return undefined
   // `-MQ` escapes a space and `-MT` does not, so an absolute target may even have been read as several.
   if (targets.some((name) => name.includes(' '))) return undefined
   if (targets.slice(0, -1).some((name, at) => name.startsWith('/') && name === rule.targets[at])) return undefined
@@ -44,10 +44,6 @@ function rewritten(
 /** A path as a dependency file spells it. */
 export function escaped(name: string): string {
   return name.includes(' ') ? name.replaceAll(' ', '\\ ') : name
-}
-
-function isName(name: string | undefined): name is string {
-  return name !== undefined
 }
 
 /** A rule such as `x.o: x.c x.h`. */

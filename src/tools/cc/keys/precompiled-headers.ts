@@ -168,14 +168,8 @@ function decodeOrigin(bytes: Uint8Array): PrecompiledOrigin | undefined {
   })
   const [, , path, language, layout]: readonly unknown[] = row
   const hasSource = typeof path === 'string' && typeof language === 'string' && isLanguage(language)
-  return (
-    timed && {
-      key: row[0] as ActionKey,
-      timed,
-      ...(hasSource && { source: { path, language } }),
-      ...(isLayout(layout) && { layout }),
-    }
-  )
+  const optional = { ...(hasSource && { source: { path, language } }), ...(isLayout(layout) && { layout }) }
+  return timed && { key: row[0] as ActionKey, timed, ...optional }
 }
 
 const NEVER = new AbortController().signal

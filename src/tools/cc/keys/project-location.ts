@@ -20,9 +20,7 @@ export interface ProjectLocation {
 const ANY_NAME = 'object'
 
 /** Undefined unless the compile's key leaves out a project root. */
-export function locationOf(
-  request: Pick<ActionDescription, 'root' | 'cwd' | 'args' | 'outputs'>,
-): ProjectLocation | undefined {
+export function locationOf(request: ActionDescription): ProjectLocation | undefined {
   const { root, cwd } = request
   return root === undefined ? undefined : { root, cwd, freeName: freeName(request) }
 }

@@ -21,7 +21,7 @@ export function treeRoot(
   const gather = (path: string) => {
     if (belowRoot(path, root) !== undefined) return
     const ancestor = common(root, path)
-    if (!isSharedFolder(ancestor)) root = ancestor
+    if (!SHARED_FOLDER.test(ancestor)) root = ancestor
   }
   // A precompiled header contains the paths of its sources and is valid only at that location.
   if (nonHeaders.some(({ path }) => isPrecompiledName(path))) return undefined
@@ -47,9 +47,5 @@ function common(a: string, b: string): string {
 
 const SLASH = 47
 
-/** Whether a directory is too general to be a project root, such as `/`, `/tmp` or `/home/ada`. */
-function isSharedFolder(folder: string): boolean {
-  return SHARED_FOLDER.test(folder)
-}
-
+/** Directories that are too general to be a project root, such as `/`, `/tmp` or `/home/ada`. */
 const SHARED_FOLDER = /^(?:\/[^/]+)?$|^\/(?:home|Users|usr|var|mnt|media|run|opt)\/[^/]+$/

@@ -20,16 +20,6 @@ export interface PreprocessedCompile {
   readonly earlier: SecondManifest | undefined
 }
 
-/** Whether second keys have been worth their cost in one build. */
-export interface BuildAttempts {
-  /** For asking other machines whether a source has an earlier result. */
-  readonly sources: LookupThrottle
-  /** For trying the keys of a compile that a peer could begin at once. */
-  readonly keys: LookupThrottle
-  /** For deriving them right after a source's first compile. That serves small builds, whose files may be edited at once. */
-  firstCompiles: number
-}
-
 export const FIRST_COMPILES_MAX = 4
 const BUILDS_MAX = 64
 /** More than are looked up or compiled at one time. */
@@ -51,11 +41,16 @@ export class SecondKeyAttempts {
 
   /** The calls outside of builds count as one. */
   of(build: string | undefined): BuildAttempts {
-    const make = () => ({
-      sources: new LookupThrottle(),
-      keys: new LookupThrottle(),
-      firstCompiles: FIRST_COMPILES_MAX,
-    })
-    return getOrInsert(this.#builds, build ?? '', make)
+    return getOrInsert(this.#builds, build ?? '', () => new BuildAttempts())
   }
+}
+
+/** Whether second keys have been worth their cost in one build. */
+class BuildAttempts {
+  /** For asking other machines whether a source has an earlier result. */
+  readonly sources = new LookupThrottle()
+  /** For trying the keys of a compile that a peer could begin at once. */
+  readonly keys = new LookupThrottle()
+  /** For deriving them right after a source's first compile. That serves small builds, whose files may be edited at once. */
+  firstCompiles = FIRST_COMPILES_MAX
 }

@@ -10,21 +10,7 @@ import { mayBeRedirected } from '../plans/comparison.ts'
 import { QUIET_WHEN_PREPROCESSING } from './source-lines.ts'
 
 /** What a compile's options let a second key leave out. */
-export interface KeyRules {
-  /** The words in comments. */
-  readonly ignoresComments: boolean
-  /** All that does not reach the compiler proper, so that the key can be made from preprocessed text. */
-  readonly mayUseText: boolean
-  /** Whether that key must cover each file that was opened, and every macro. */
-  readonly countsWholeFiles: boolean
-  readonly hasDebugInfo: boolean
-  /** Whether the object may have line numbers without the names of their files. */
-  readonly computesPositions: boolean
-  /** Whether a warning may depend on what lies between two lines of code. */
-  readonly countsGaps: boolean
-  /** Strict C90. */
-  readonly lacksLineComments: boolean
-}
+export type KeyRules = Readonly<ReturnType<typeof rulesOf>>
 
 /** Undefined if a compile has no second key, as with an option that records the command line. `target` is the toolchain's. */
 export function keyRules(invocation: CompileInvocation, target: string): KeyRules | undefined {
@@ -38,7 +24,7 @@ export function keyRules(invocation: CompileInvocation, target: string): KeyRule
   return args.filter((arg) => /^-(?:o|-output)/.test(arg)).length > 1 ? undefined : rulesOf(options)
 }
 
-const rulesOf = oncePerObject((options: readonly ClassifiedOption[]): KeyRules => {
+const rulesOf = oncePerObject((options: readonly ClassifiedOption[]) => {
   const has = (option: RegExp) => argsOf(options).some((arg) => option.test(arg))
   const warnsOf = (group: RegExp) => argsOf(options).some((arg) => group.test(WARNING.exec(arg)?.[1] ?? 'none'))
   const lacksLineComments = has(/^-ansi$|^--?std=(?:c89|c90|iso9899:199[04]\d*)$/)
@@ -47,14 +33,19 @@ const rulesOf = oncePerObject((options: readonly ClassifiedOption[]): KeyRules =
   const hasOddDefinition = definitions.some(
     (arg) => QUIET_WHEN_PREPROCESSING.test(arg) || (lacksLineComments && arg.includes('//')),
   )
-  const hasDebugInfo = has(/^-g(?!0$)/)
   return {
+    /** The words in comments. */
     ignoresComments: readsOnlyCode && !lacksLineComments,
+    /** All that does not reach the compiler proper, so that the key can be made from preprocessed text. */
     mayUseText: readsOnlyCode && !hasOddDefinition && !has(/^-imacros/), // The text of that file is not printed.
+    /** Whether that key must cover each file that was opened, and every macro. */
     countsWholeFiles: warnsOf(READS_MORE_THAN_TEXT) || options.some(({ trait }) => trait === 'macro-debug'),
-    hasDebugInfo,
+    hasDebugInfo: has(/^-g(?!0$)/),
+    /** Whether the object may have line numbers without the names of their files. */
     computesPositions: has(/^-fsanitize|^--?std=\w+\+\+(?!98|0[3x]|1\w|2[0-3ab])/), // C++26 has contracts and reflection.
+    /** Whether a warning may depend on what lies between two lines of code. */
     countsGaps: warnsOf(/^(?:all|extra|most|misleading-indentation|implicit-fallthrough.*)?$/),
+    /** Strict C90. */
     lacksLineComments,
   }
 })
@@ -78,14 +69,8 @@ export function isColourOption(family: CompilerFamily, arg: string): boolean {
 
 const FOR_PREPROCESSOR: ReadonlySet<string> = new Set(['-D', '-U', '-I', '-iquote', '-isystem', '-idirafter'])
 
-/** A call's arguments without those that cannot change the object. */
-export interface KeyArguments {
-  /** With those for the preprocessor. */
-  readonly withPreprocessing: readonly string[]
-  readonly compiling: readonly string[]
-}
-
-export function keyArguments({ family, args }: CompileInvocation): KeyArguments {
+/** A call's arguments without those that cannot change the object, with and without those for the preprocessor. */
+export function keyArguments({ family, args }: CompileInvocation) {
   const { options, warnsOfUnusedOptions } = FAMILIES[family].driver
   const hasNoEffect = ({ meaning, name }: OptionMatch) =>
     ('role' in meaning && (meaning.role === 'output' || meaning.role === 'dependencies')) ||

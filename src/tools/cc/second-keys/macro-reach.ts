@@ -2,7 +2,7 @@ import { lazy } from '../../../base/collections/memoize.ts'
 import type { OpenedFile } from './read-text.ts'
 import { wordsIn } from './source-lines.ts'
 import type { TextDigest } from './text-digest.ts'
-import { isMadeOf, isReadByCompiler, pastesTokens, usedMacros } from './used-macros.ts'
+import { isMadeOf, isReadByCompiler, macroParts, pastesTokens, usedMacros } from './used-macros.ts'
 
 /** Tells which names the preprocessor may have looked up in one compile, which its output does not show. */
 export class MacroReach {
@@ -11,10 +11,9 @@ export class MacroReach {
   readonly #users = lazy(() => {
     const users = new Map<string, string[]>()
     for (const { name, text } of this.#text.definitions) {
-      const [head = '', parameters = ''] = /^#\w+ [^\s(]+(?:\((.*?)\))?/.exec(text) ?? []
+      const { parameters = '', body } = macroParts(text)
       const replaced = wordsIn(parameters)
-      for (const word of wordsIn(text.slice(head.length)))
-        if (!replaced.includes(word)) users.getOrInsert(word, []).push(name)
+      for (const word of wordsIn(body)) if (!replaced.includes(word)) users.getOrInsert(word, []).push(name)
     }
     return users
   })

@@ -61,16 +61,15 @@ export function manifestOf(compile: KeyedCompile, result: CompileResult): Second
   const { key, description, positions } = compile
   const checksums = mayHaveChecksums(compile) ? checksumsOf(compile) : new Map<string, string>()
   const [site, quoted] = [locationOf(description), quotedDigest(compile, result)]
-  return (
-    checksums && {
-      key,
-      outputs: description.outputs ?? [],
-      ...(site && { site }),
-      ...(quoted && { quoted }),
-      ...(checksums.size > 0 && { checksums: encodeRecords(checksums) }),
-      ...(positions && { positions: encodeRecords(recordsOf(positions)) }),
-    }
-  )
+  if (checksums === undefined) return undefined
+  return {
+    key,
+    outputs: description.outputs ?? [],
+    ...(site && { site }),
+    ...(quoted && { quoted }),
+    ...(checksums.size > 0 && { checksums: encodeRecords(checksums) }),
+    ...(positions && { positions: encodeRecords(recordsOf(positions)) }),
+  }
 }
 
 /** What the compiler would give for a compile, made from the result that a manifest leads to. Undefined if that is uncertain. */
@@ -141,36 +140,23 @@ function searchableName(path: string): string {
 function hasSamePositions(compile: KeyedCompile, encoded: Uint8Array, object: () => Buffer): boolean {
   const { positions = new Map<string, Sha256Hex>() } = compile
   const before = decodeRecords(encoded)
-  const moved = [...positions].filter(([name, digest]) => before.get(idOf(name)) !== digest.slice(0, VALUE_DIGITS))
-  return (
-    moved.length === 0 ||
-    !mayRecordLines(
-      compile,
-      moved.map(([name]) => name),
-      object(),
-    )
+  const moved = [...positions].flatMap(([name, digest]) =>
+    before.get(idOf(name)) === digest.slice(0, VALUE_DIGITS) ? [] : name,
   )
+  return moved.length === 0 || !mayRecordLines(compile, moved, object())
 }
 
 /** Whether an object may have line numbers of any of these files. */
-export function mayRecordLines(
-  { rules, invocation, description }: KeyedCompile,
-  paths: readonly string[],
-  object: Buffer,
-): boolean {
+export function mayRecordLines(compile: KeyedCompile, paths: readonly string[], object: Buffer): boolean {
+  const { rules, invocation, description } = compile
   const parts = partsOf(object)
   // A prefix map may rename the file itself.
   const mappedNames = prefixMaps(invocation.options).flatMap(({ from }) =>
     from === description.root || from.endsWith('/') ? [] : baseName(from),
   )
-  return !paths.every((path) => {
-    const name = searchableName(path)
-    const isRenamed = mappedNames.some((start) => name.startsWith(start))
-    return (
-      name !== '' &&
-      !isRenamed &&
-      parts?.some((part) => part.includes(rules.hasDebugInfo ? name : `${name}:`)) === false
-    )
+  return paths.map(searchableName).some((name) => {
+    if (parts === undefined || name === '' || mappedNames.some((start) => name.startsWith(start))) return true
+    return parts.some((part) => part.includes(rules.hasDebugInfo ? name : `${name}:`))
   })
 }
 

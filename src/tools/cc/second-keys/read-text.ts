@@ -46,10 +46,7 @@ export interface PrintedLookup {
   readonly operand: string
 }
 
-export interface PrintedText {
-  readonly pieces: readonly (PrintedCode | PrintedMacro)[]
-  readonly lookups: readonly PrintedLookup[]
-}
+export type Piece = PrintedCode | PrintedMacro
 
 /** Finds a file by the name in a line marker. Undefined if it is not in the input tree. */
 export type OpenFile = (name: string, isSystem: boolean) => OpenedFile | undefined
@@ -60,8 +57,8 @@ const LOOKUP = /^#\w+ (.*) \/\* clang -E -dI \*\/\r?$/
 const PREDEFINED = /^<(?:built-in|command[ -]line)>$/
 
 /** Splits the output of `-E -dD` into code and macros, each with its origin. Undefined if that does not fit the files. */
-export function readText(text: string, open: OpenFile): PrintedText | undefined {
-  const pieces: (PrintedCode | PrintedMacro)[] = []
+export function readText(text: string, open: OpenFile) {
+  const pieces: Piece[] = []
   const lookups: PrintedLookup[] = []
   let inclusion: Inclusion | undefined
   let [line, flags] = [0, '']
@@ -90,16 +87,9 @@ export function readText(text: string, open: OpenFile): PrintedText | undefined 
     const name = piece.startsWith('#') ? MACRO.exec(piece)?.[1] : undefined
     const origin = source?.lines[line - 1]
     const operand = name === undefined && piece.startsWith('#') ? LOOKUP.exec(piece)?.[1] : undefined
+    const isSystem = inclusion.file?.isSystem ?? inclusion.name === '<built-in>'
     if (operand !== undefined) lookups.push({ inclusion, operand })
-    else if (name !== undefined)
-      pieces.push({
-        inclusion,
-        name,
-        text: piece,
-        line,
-        flags,
-        isSystem: inclusion.file?.isSystem ?? inclusion.name === '<built-in>',
-      })
+    else if (name !== undefined) pieces.push({ inclusion, name, text: piece, line, flags, isSystem })
     else if (inclusion.file === undefined) return undefined
     else if (source === undefined) pieces.push({ inclusion, text: `${first}${flags}\0${piece}` })
     else if (origin?.kind !== 'code' && !(origin?.kind === 'directive' && piece.startsWith('#'))) return undefined

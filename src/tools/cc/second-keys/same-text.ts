@@ -6,7 +6,6 @@ import { MacroReach } from './macro-reach.ts'
 import type { OpenedFile, PrintedMacro } from './read-text.ts'
 import { bracketsIn, bracketsOf, compiledLines, directiveIn, type SourceLines, wordsIn } from './source-lines.ts'
 import type { TextDigest } from './text-digest.ts'
-import { bothHold } from './true-conditions.ts'
 
 export interface ComparisonInit {
   /** Of the present compile. */
@@ -84,11 +83,7 @@ function differenceOf(
 }
 
 /** All sections but those that the preprocessor has surely skipped, because it would have printed their code or a macro. */
-function liveSections(
-  file: OpenedFile,
-  source: SourceLines,
-  definitions: readonly PrintedMacro[],
-): ReadonlySet<number> {
+function liveSections(file: OpenedFile, source: SourceLines, definitions: readonly PrintedMacro[]): Set<number> {
   const { lines, sections } = source
   const printed = definitions.filter(({ inclusion }) => inclusion.file === file)
   const areLinesRight = printed.every(({ line, name }) => macroIn(directiveIn(source, line) ?? '') === name)
@@ -159,4 +154,29 @@ function wordsFrom(steps: readonly Step[], first: number): ReadonlySet<string> {
 
 function textsOf(steps: readonly Step[]): ReadonlySet<string> {
   return new Set(steps.map(({ text }) => text))
+}
+
+const TEST = /defined(?:\s*\(\s*(\w+)\s*\)|\s+(\w+))/g
+const ALTERNATIVES = new RegExp(`^\\s*#\\s*(?<keyword>if|elif)\\s+${TEST.source}(?:\\s*\\|\\|\\s*${TEST.source})*\\s*$`)
+
+/**
+ * Whether two versions of a directive both hold, as after a platform was added to `#if defined(A) || defined(B)`. They
+ * must share a macro that the compiler or the command line defines, and that no file defines or undefines.
+ */
+function bothHold(directives: readonly [string, string], definitions: readonly PrintedMacro[]): boolean {
+  const [one, other] = directives.map(alternativesOf)
+  if (one === undefined || one.keyword !== other?.keyword) return false
+  const shared = one.names.intersection(other.names)
+  return shared.values().some((name) => {
+    const [first, ...later] = definitions.filter((each) => each.name === name)
+    return first?.text.startsWith('#define') && first.inclusion.file === undefined && later.length === 0
+  })
+}
+
+/** Undefined unless the directive only tests whether one of some macros is defined. */
+function alternativesOf(directive: string) {
+  const joined = directive.replace(/\\\n(?!$)/g, '')
+  const keyword = ALTERNATIVES.exec(joined)?.groups?.['keyword']
+  if (keyword === undefined) return undefined
+  return { keyword, names: new Set(joined.matchAll(TEST).map(([, enclosed, bare = '']) => enclosed ?? bare)) }
 }

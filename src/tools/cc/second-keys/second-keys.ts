@@ -105,11 +105,8 @@ class CompileSecondKeys implements SecondKeys {
   /** Equal for the compiles in this directory that differ only in their files and outputs. */
   readonly #command = lazy(() => {
     const { cwd, root } = this.#compile.description
-    return this.#keyOf(
-      'command',
-      { args: this.#args().withPreprocessing, tree: this.#tree() },
-      sha256(`${root}\0${cwd}`),
-    )
+    const args = this.#args().withPreprocessing
+    return this.#keyOf('command', { args, tree: this.#tree() }, sha256(`${root}\0${cwd}`))
   })
   readonly #ofFiles = lazy(() => this.#candidateOfFiles())
   /** Undefined until the preprocessor has run. */
@@ -217,16 +214,12 @@ class CompileSecondKeys implements SecondKeys {
   }
 
   #candidatesOf({ exact, movable, positions, macros, dependencies }: PreprocessedCompile): readonly Candidate[] {
-    const candidate = (kind: string, digest: Sha256Hex, more?: Pick<KeyedCompile, 'positions'>) => ({
-      places: placesOf(
-        this.#keyOf(kind, { args: this.#args().compiling, tree: { ...this.#tree(), folders: [] } }, digest),
-      ),
-      compile: { ...this.#compile, macros, dependencies, ...more },
-    })
-    return [
-      exact ? candidate('text', exact) : [],
-      movable ? candidate('movable text', movable, { positions }) : [],
-    ].flat()
+    const changes = { args: this.#args().compiling, tree: { ...this.#tree(), folders: [] } }
+    const candidate = (kind: string, digest: Sha256Hex | undefined, more?: Pick<KeyedCompile, 'positions'>) => {
+      const compile = { ...this.#compile, macros, dependencies, ...more }
+      return digest ? [{ places: placesOf(this.#keyOf(kind, changes, digest)), compile }] : []
+    }
+    return [...candidate('text', exact), ...candidate('movable text', movable, { positions })]
   }
 
   #keyOf(kind: string, changes: Partial<ActionDescription>, contents: Sha256Hex): ActionKey {

@@ -1,5 +1,5 @@
 import { lazy, oncePerObject } from '../../../base/collections/memoize.ts'
-import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
+import { sha256 } from '../../../base/data/digest.ts'
 import { FALLS_THROUGH, findComments } from './comments.ts'
 
 /** A file's lines, sorted into the sections between its conditional directives. */
@@ -77,15 +77,8 @@ export function sourceLines(text: string): SourceLines | undefined {
     hasOddDirective ||= kind === 'directive' && QUIET_WHEN_PREPROCESSING.test(code)
     if (kind === 'code') section.code += `${code}\n`
     const indentation = /^[ \t\v\f]*(?=\S)/.exec(written)?.[0]
-    return {
-      kind,
-      text: written.slice(0, shown.length),
-      code,
-      indentation,
-      section: sections.length - 1,
-      continues,
-      isSpliced,
-    }
+    const text = written.slice(0, shown.length)
+    return { kind, text, code, indentation, section: sections.length - 1, continues, isSpliced }
   })
   if (hasOddDirective) return undefined
   const hasLineComment = comments.some(({ from }) => text.startsWith('//', from))
@@ -114,16 +107,7 @@ export function directiveIn({ lines }: SourceLines, number: number): string | un
 }
 
 /** The code of a file that the compiler may have read. */
-export interface CompiledLines {
-  /** Of those lines as they are written, in their order. */
-  readonly digest: Sha256Hex
-  /** Of their numbers. */
-  readonly positions: Sha256Hex
-  readonly words: () => readonly string[]
-  readonly hasBalancedBraces: () => boolean
-  /** For each section that counts, how many lines of code precede it. */
-  readonly offsets: ReadonlyMap<number, number>
-}
+export type CompiledLines = Readonly<ReturnType<typeof compiledLines>>
 
 /** The sections that the compiler may have read. `printed` are those from which the preprocessor has printed something. */
 export function countedSections(source: SourceLines, printed: ReadonlySet<number>): ReadonlySet<number> {
@@ -146,7 +130,7 @@ const ENDS_STATEMENT = /[;{}]$|^\s*#/
  * With `countsGaps`, the digest also covers what warnings about misleading indentation see between two lines of code:
  * directives, and the indentation of any text.
  */
-export function compiledLines(source: SourceLines, counted: ReadonlySet<number>, countsGaps: boolean): CompiledLines {
+export function compiledLines(source: SourceLines, counted: ReadonlySet<number>, countsGaps: boolean) {
   const allCode = () => Array.from(counted, (at) => source.sections[at]?.code).join('')
   const [texts, numbers, offsets] = [[] as string[], [] as number[], new Map<number, number>()]
   const gap = new Set<string>()
@@ -166,10 +150,13 @@ export function compiledLines(source: SourceLines, counted: ReadonlySet<number>,
     if (code.trim() !== '') isInStatement = !ENDS_STATEMENT.test(code.trimEnd())
   }
   return {
+    /** Of those lines as they are written, in their order. */
     digest: sha256(texts.join('\n')),
+    /** Of their numbers. */
     positions: sha256(numbers.join()),
     words: lazy(() => wordsIn(allCode())),
     hasBalancedBraces: lazy(() => hasBalancedBraces(allCode())),
+    /** For each section that counts, how many lines of code precede it. */
     offsets,
   }
 }

@@ -3,10 +3,16 @@ import { BUILD_FILES_MAX, factsOf, type Rename } from '../../../action/tree-file
 import { getOrInsert, memoize } from '../../../base/collections/memoize.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
 import { fileFacts } from './file-facts.ts'
+import { filesWithSilentBranches, hasUnclearCondition, repeatedLookups } from './hidden-effects.ts'
 import type { KeyRules } from './key-rules.ts'
-import { type Inclusion, type OpenedFile, type PrintedCode, type PrintedMacro, readText } from './read-text.ts'
-import { repeatedLookups } from './repeated-lookups.ts'
-import { filesWithSilentBranches } from './silent-sections.ts'
+import {
+  type Inclusion,
+  type OpenedFile,
+  type Piece,
+  type PrintedCode,
+  type PrintedMacro,
+  readText,
+} from './read-text.ts'
 import type { Sources } from './source-digest.ts'
 import {
   bracketsIn,
@@ -17,26 +23,10 @@ import {
   type SourceLines,
   wordsIn,
 } from './source-lines.ts'
-import { hasUnclearCondition } from './unclear-conditions.ts'
 import { usedMacros } from './used-macros.ts'
 
 /** What a compiler reads, without the numbers of the lines. */
-export interface TextDigest {
-  readonly digest: Sha256Hex
-  /** For each file that does not count as a whole, a digest of the numbers of its lines of code, by the file's name. */
-  readonly positions: ReadonlyMap<string, Sha256Hex>
-  /** Of all macros, inclusions and printed sections, which only messages depend on. */
-  readonly macros: Sha256Hex
-  /** Whether a file of the project uses `__has_include`. */
-  readonly testsForHeaders: boolean
-  /** By their indexes in the input tree. */
-  readonly opened: ReadonlyMap<number, OpenedFile>
-  /** The file that each name in `positions` stands for. */
-  readonly named: ReadonlyMap<string, OpenedFile | undefined>
-  /** The files whose lines cannot move, because a part of a declaration or a block is in another file. */
-  readonly anchored: ReadonlySet<OpenedFile | undefined>
-  readonly definitions: readonly PrintedMacro[]
-}
+export type TextDigest = Readonly<NonNullable<ReturnType<typeof textDigest>>>
 
 export interface TextDigestInit {
   /** The output of `-E -dD`, with one character per byte. */
@@ -55,7 +45,7 @@ export interface TextDigestInit {
  * Tokens alone do not decide a compile's result. So this also covers each line of code as it is written, and the macros that
  * it may expand. System headers count as a whole. Undefined if the text does not fit the files.
  */
-export function textDigest(init: TextDigestInit): TextDigest | undefined {
+export function textDigest(init: TextDigestInit) {
   const { text, sources, rename, rules } = init
   const opened = new Map<number, OpenedFile>()
   const printed = readText(text, (name, isSystem) => {
@@ -79,7 +69,7 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
   const macros = pieces.filter(isMacro)
   const systemWords = ofSystem.map(({ facts }) => facts.words())
   const used = usedMacros(macros, words, (name) => systemWords.some((each) => each.has(name)))
-  const hasOpenMeaning = (piece: PrintedCode | PrintedMacro) => hasMacroInPragma(piece, used)
+  const hasOpenMeaning = (piece: Piece) => hasMacroInPragma(piece, used)
   if (hasUnclearCondition({ ...init, files, macros }) || pieces.some(hasOpenMeaning)) return undefined
 
   const digestOf = (file: OpenedFile) => compiled.get(file)?.digest ?? sources.files[file.index]?.digest
@@ -131,23 +121,28 @@ export function textDigest(init: TextDigestInit): TextDigest | undefined {
     const entered = files.flatMap(({ index }) => sources.files[index]?.path ?? [])
     const withCode = Array.from(numbers.keys(), (inclusion) => inclusion?.name ?? '')
     const isInput = (name: string) => init.find(name) !== undefined
-    parts.push(
-      ['\0lookups', ...repeatedLookups(lookups, { entered, withCode, searchPath, isInput }).map(rename)].join('\0'),
-    )
+    const repeated = repeatedLookups(lookups, { entered, withCode, searchPath, isInput })
+    parts.push(['\0lookups', ...repeated.map(rename)].join('\0'))
   }
   return {
     digest: createHash('sha256').update(parts.join(''), 'latin1').digest('hex') as Sha256Hex,
+    /** For each file that does not count as a whole, a digest of the numbers of its lines of code, by the file's name. */
     positions,
+    /** Of all macros, inclusions and printed sections, which only messages depend on. */
     macros: allMacros,
+    /** Whether a file of the project uses `__has_include`. */
     testsForHeaders: ofProject.some(({ facts }) => facts.testsForHeaders()),
+    /** By their indexes in the input tree. */
     opened,
+    /** The file that each name in `positions` stands for. */
     named,
     definitions: macros,
+    /** The files whose lines cannot move, because a part of a declaration or a block is in another file. */
     anchored,
   }
 }
 
-function isMacro(piece: PrintedCode | PrintedMacro): piece is PrintedMacro {
+function isMacro(piece: Piece): piece is PrintedMacro {
   return 'name' in piece
 }
 
@@ -166,7 +161,7 @@ function digestOfSteps(
 
 /** Debug information may put a line of one file under the name of another, if a declaration or a block spans both. */
 function anchoredFiles(
-  pieces: readonly (PrintedCode | PrintedMacro)[],
+  pieces: readonly Piece[],
   compiled: ReadonlyMap<OpenedFile | undefined, CompiledLines>,
 ): ReadonlySet<OpenedFile | undefined> {
   const anchored = new Set(compiled.keys().filter((file) => !compiled.get(file)?.hasBalancedBraces()))
@@ -181,7 +176,7 @@ function anchoredFiles(
 }
 
 /** clang expands a pragma's macros only when it compiles, and the text does not show `__LINE__` or what `pop_macro` has done. */
-function hasMacroInPragma({ inclusion, text }: PrintedCode | PrintedMacro, used: ReadonlySet<string>): boolean {
+function hasMacroInPragma({ inclusion, text }: Piece, used: ReadonlySet<string>): boolean {
   const pragma = text.includes('#pragma ') && !inclusion.file?.isSystem ? /#pragma (.*)/.exec(text)?.[1] : undefined
   const words = pragma === undefined ? [] : wordsIn(pragma.replace(/".*"/, ''))
   return words.some((word) => used.has(word) || word.startsWith('__'))

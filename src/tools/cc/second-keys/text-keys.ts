@@ -37,11 +37,8 @@ export async function preprocessForKeys(
   const listing = (ruleFile && dependency?.args.with(dependency.args.indexOf('-MF') + 1, ruleFile)) || []
   const options = readingOptions(invocation).filter((arg) => !isColourOption(family, arg))
   const quiet = FAMILIES[family].driver.warnsOfUnusedOptions ? ['-Qunused-arguments'] : []
-  const args = preprocessorArgs(
-    invocation,
-    ['-E', '-dD', ...(compile.renamesFiles ? ['-dI'] : []), ...quiet, ...listing],
-    options,
-  )
+  const lookups = compile.renamesFiles ? ['-dI'] : []
+  const args = preprocessorArgs(invocation, ['-E', '-dD', ...lookups, ...quiet, ...listing], options)
   check.watchInputs()
   const child = await runCompiler(components, call, args, TEXT_MAX_BYTES).catch(() => undefined) // It was cancelled.
   const dependencies = ruleFile === undefined ? undefined : components.files.read(ruleFile, SOURCE_MAX_BYTES)

@@ -19,6 +19,12 @@ export function isReadByCompiler(name: string): boolean {
   return ALWAYS_USED.test(name) || SPELLS_TYPES.includes(name)
 }
 
+/** Splits a printed definition. `parameters` is undefined for an object-like macro. */
+export function macroParts(definition: string): { readonly parameters: string | undefined; readonly body: string } {
+  const [head = '', parameters] = /^#\w+ [^\s(]+(?:\((.*?)\))?/.exec(definition) ?? []
+  return { parameters, body: definition.slice(head.length) }
+}
+
 export function pastesTokens(definition: string): boolean {
   return definition.includes('##') || definition.includes('%:%:')
 }

@@ -3,11 +3,13 @@ import {
   BITCODE_MAGIC,
   BitWriter,
   type Block,
+  END_BLOCK,
   ENTER_BLOCK,
   enterBlock,
+  PLAIN_RECORD,
   RECORD_WIDTH,
+  RecordReader,
 } from '../../../toolchain/formats/bitstream.ts'
-import { END_BLOCK, PLAIN_RECORD, RecordReader } from '../../../toolchain/formats/bitstream-records.ts'
 import { type BitcodeRecord, sortedSummaries } from './sorted-summaries.ts'
 
 /** The summary index of one ThinLTO backend job. It names the job's own module and those that it imports from. */

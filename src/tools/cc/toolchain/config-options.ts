@@ -1,6 +1,5 @@
 import { isAbsolute } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import type { AnswerUse } from '../../../toolchain/answer-checks.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import { splitConfigFiles } from '../calls/config-file-options.ts'
@@ -9,7 +8,7 @@ import type { FileReader } from '../calls/local-files.ts'
 import { recordsCommandLine } from '../calls/recorded-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { readConfiguration, reportedConfigFiles } from './clang-configuration.ts'
-import { type DriverRun, type Drivers, dryRunOf, type RunDriver } from './drivers.ts'
+import { type DriverCall, type DriverRun, type Drivers, dryRunOf, type RunDriver } from './drivers.ts'
 
 export interface OptionsComponents {
   readonly drivers: Drivers
@@ -17,11 +16,8 @@ export interface OptionsComponents {
 }
 
 /** A call whose implicit options are wanted. */
-export interface OptionsCall extends CompilerCall {
+export interface OptionsCall extends CompilerCall, Pick<DriverCall, 'compiler' | 'after'> {
   readonly toolchain: Pick<Toolchain, 'id' | 'driver' | 'target' | 'cxx' | 'configurable'>
-  /** The path by which the compiler was invoked. */
-  readonly compiler: string
-  readonly after?: AnswerUse['after']
 }
 
 /**

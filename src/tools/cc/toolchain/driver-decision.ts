@@ -1,10 +1,11 @@
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
-import type { Language } from '../calls/invocation.ts'
+import type { CompileInvocation, Language } from '../calls/invocation.ts'
 import { FAMILIES } from '../families/families.ts'
+import type { TargetDecision } from '../includes/default-search-path.ts'
 import { matchOption, type OptionMatch } from '../option-allowlist/option.ts'
 import { driverCommands, withoutTemporaryName } from './driver-commands.ts'
-import { dryRunOf } from './drivers.ts'
+import { type DriverCall, type Drivers, dryRunOf } from './drivers.ts'
 
 // A driver's decision is the commands that it would run for a set of options, without their paths. It shows the effect
 // of whatever the driver finds on its machine, so nobody has to list what that may be.
@@ -61,4 +62,24 @@ const PASSED_ON = /^-(?:W|frandom-seed=|f[\w-]+-(?:prefix-map=|compilation-dir))
 /** Whether a driver's output is for arm64 Linux, where clang calls libgcc for atomics if it finds a recent gcc. */
 export function mayCallLibgccAtomics(printed: string): boolean {
   return /^Target: (?:aarch64|arm64)\S*-linux(?!-android)/m.test(printed)
+}
+
+export interface DecisionQuery extends DriverCall {
+  readonly invocation: Pick<CompileInvocation, 'family' | 'args' | 'language' | 'environment' | 'confirmedBy'>
+  /** From the compile's input tree, if it has one. */
+  readonly target: TargetDecision | undefined
+}
+
+/** A digest of the decisions of the client's driver, which a worker has to confirm. Undefined if the driver does not answer. */
+export function driverDecision(drivers: Drivers, query: DecisionQuery): Promise<Sha256Hex | undefined> {
+  const { invocation, target } = query
+  const { family, args, language, environment, confirmedBy } = invocation
+  const dryRun = {
+    kind: 'decision',
+    inputs: [target?.digest, target?.gcc?.installation],
+    dependsOn: 'installation',
+    args: dryRunArgs(family, args, language),
+    variables: environment?.variables,
+  } as const
+  return drivers.ask({ ...query, confirmedBy }, dryRun, ({ stderr }) => decisionIn(stderr))
 }

@@ -1,29 +1,28 @@
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
+import type { Command } from './driver-commands.ts'
 
-/**
- * Candidate replacements for the `native` options, best first, derived from the command line of the compiler proper.
- */
-export function nativeArgs(family: CompilerFamily, command: readonly string[]): readonly (readonly string[])[] {
+/** Candidate replacements for the `native` options, best first, derived from the command line of the compiler proper. */
+export function nativeArgs(family: CompilerFamily, command: Command): readonly Command[] {
   return READINGS[family].candidates(command)
 }
 
 /** Whether two lists of commands differ in nothing but the order and spelling of the same CPU and features. */
-export function sameCommands(family: CompilerFamily, ...lists: readonly (readonly (readonly string[])[])[]): boolean {
+export function sameCommands(family: CompilerFamily, ...lists: readonly (readonly Command[])[]): boolean {
   const { facts, rest } = READINGS[family]
   const texts = lists.map((commands) => JSON.stringify(commands.map((each) => [facts(each).toSorted(), rest(each)])))
   return new Set(texts).size === 1
 }
 
 interface Reading {
-  readonly candidates: (command: readonly string[]) => readonly (readonly string[])[]
+  readonly candidates: (command: Command) => readonly Command[]
   /** The CPU and feature settings of a command line, in no particular order. */
-  readonly facts: (command: readonly string[]) => readonly string[]
+  readonly facts: (command: Command) => readonly string[]
   /** All its other arguments. */
-  readonly rest: (command: readonly string[]) => readonly string[]
+  readonly rest: (command: Command) => readonly string[]
 }
 
 /** gcc's driver inserts the detected options after the source file and before all other options. */
-function gccCandidates(command: readonly string[]): readonly (readonly string[])[] {
+function gccCandidates(command: Command): readonly Command[] {
   const from = command.indexOf('/dev/null') + 1
   const until = command.indexOf('-quiet', from)
   const args = from === 0 || until < 0 ? [] : command.slice(from, until)
@@ -31,7 +30,7 @@ function gccCandidates(command: readonly string[]): readonly (readonly string[])
   return understood ? [args] : []
 }
 
-function gccFacts(command: readonly string[]): readonly string[] {
+function gccFacts(command: Command): readonly string[] {
   // Parameters mean nothing to the preprocessor, which gets only those that were detected.
   const isTuning = command.includes('-E') ? /^-m/ : /^-m|^--param=/
   const args = command
@@ -41,21 +40,21 @@ function gccFacts(command: readonly string[]): readonly string[] {
   return [...new Map(args.map((arg) => [arg.replace(/^-mno-/, '-m'), arg])).values()]
 }
 
-function gccRest(command: readonly string[]): readonly string[] {
+function gccRest(command: Command): readonly string[] {
   return command.filter((arg, at) => !/^-m|^--param/.test(arg) && command[at - 1] !== '--param')
 }
 
 /** Features that have no option of their own because the CPU name implies them. */
 const IMPLIED_FEATURES: ReadonlySet<string> = new Set(['+64bit', '+cmov', '+cx8'])
 
-function valuesOf(command: readonly string[], name: string): readonly string[] {
+function valuesOf(command: Command, name: string): readonly string[] {
   return command.filter((_, at) => command[at - 1] === name)
 }
 
 /** Features that share an option. */
 const APX_FEATURES: ReadonlySet<string> = new Set(['egpr', 'push2pop2', 'ppx', 'ndd', 'ccmp', 'nf', 'cf', 'zu'])
 
-function clangCandidates(command: readonly string[]): readonly (readonly string[])[] {
+function clangCandidates(command: Command): readonly Command[] {
   const [processor] = valuesOf(command, '-target-cpu')
   const [tuned] = valuesOf(command, '-tune-cpu')
   if (processor === undefined) return []
@@ -73,18 +72,18 @@ function clangCandidates(command: readonly string[]): readonly (readonly string[
   ]
 }
 
-function clangFeatures(command: readonly string[]): readonly string[] {
+function clangFeatures(command: Command): readonly string[] {
   return valuesOf(command, '-target-feature').filter((feature) => !IMPLIED_FEATURES.has(feature))
 }
 
-function clangFacts(command: readonly string[]): readonly string[] {
+function clangFacts(command: Command): readonly string[] {
   const named = ['-target-cpu', '-tune-cpu'].flatMap((name) =>
     valuesOf(command, name).map((value) => `${name} ${value}`),
   )
   return [...named, ...new Set(clangFeatures(command))]
 }
 
-function clangRest(command: readonly string[]): readonly string[] {
+function clangRest(command: Command): readonly string[] {
   return command.filter((arg, at) => arg !== '-target-feature' && command[at - 1] !== '-target-feature')
 }
 

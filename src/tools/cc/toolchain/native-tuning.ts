@@ -1,5 +1,4 @@
 import { noteUntilRestart } from '../../../inputs/dependencies.ts'
-import type { AnswerUse } from '../../../toolchain/answer-checks.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import type { CompileInvocation, Invocation } from '../calls/invocation.ts'
@@ -7,16 +6,12 @@ import type { FileReader } from '../calls/local-files.ts'
 import { recordsOptions } from '../calls/recorded-options.ts'
 import { expandResponseFiles } from '../calls/response-file.ts'
 import { decidingOptions, dryRunArgs } from './driver-decision.ts'
-import type { Drivers } from './drivers.ts'
+import type { DriverCall, Drivers } from './drivers.ts'
 import { nativeArgs, sameCommands } from './native-args.ts'
 
-export interface NativeCall {
+export interface NativeCall extends Pick<DriverCall, 'compiler' | 'cwd' | 'after'> {
   readonly toolchain: Pick<Toolchain, 'id' | 'driver' | 'family' | 'cxx'>
-  /** The path by which the compiler was invoked. */
-  readonly compiler: string
   readonly args: readonly string[]
-  readonly cwd: string
-  readonly after?: AnswerUse['after']
 }
 
 export interface NativeTuningComponents {
@@ -68,12 +63,8 @@ export class NativeTuning {
     const native = args.filter((arg) => NATIVE.test(arg))
     const options = [...native.map((arg) => ({ args: [arg], stage: 'both', paths: 'none' }) as const), ...rest.options]
     // Their places among the other options may be recorded, too.
-    return {
-      ...rest,
-      args,
-      options,
-      processor: JSON.stringify([native.map((arg) => args.indexOf(arg)), command.slice(1)]),
-    }
+    const processor = JSON.stringify([native.map((arg) => args.indexOf(arg)), command.slice(1)])
+    return { ...rest, args, options, processor }
   }
 
   /** The command of the compiler proper for the `-m` options alone. */

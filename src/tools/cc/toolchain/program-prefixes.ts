@@ -49,10 +49,7 @@ export async function withoutIdlePrefixes(
   return programs?.every(([one = '', other = '']) => isSameProgram(one, other, folders)) ? rest : args
 }
 
-function withoutPrefixes(
-  family: OptionsCall['family'],
-  args: readonly string[],
-): { readonly prefixes: readonly string[]; readonly rest: readonly string[] } {
+function withoutPrefixes(family: OptionsCall['family'], args: readonly string[]) {
   const prefixes: string[] = []
   const rest: string[] = []
   for (let at = 0; at < args.length;) {

@@ -6,7 +6,6 @@ import { type CompilerFamily, FAMILY_NAMES, type ToolchainId } from '../../../to
 import { isBinary } from '../../../toolchain/toolchain-driver.ts'
 import { absentPart, digestOfFile, stampFile } from '../../../toolchain/toolchain-files.ts'
 import type { IdentifiedToolchain, ToolchainComponents } from '../../../toolchain/toolchain-kind.ts'
-import type { Answer } from '../../../toolchain/toolchain-process.ts'
 import { askToIdentify, broken } from '../../../toolchain/toolchain-query.ts'
 import { FAMILIES } from '../families/families.ts'
 import { hasDriverMarker } from './driver-marker.ts'
@@ -25,29 +24,31 @@ export async function identifyToolchain(
   driver: string,
 ): Promise<IdentifiedToolchain | undefined> {
   if (!isBinary(driver) || !(isAppleShim(driver) || (await hasDriverMarker(driver)))) return undefined
-  const ask = questions(components, driver)
+  const { processes, pathFolders, temporaryFolder: cwd } = components
+  const env = { PATH: pathFolders.join(delimiter), LC_ALL: 'C' }
+  const ask = (...args: readonly string[]) => askToIdentify(processes, [driver, ...args], { cwd, env })
   const combinedArgs = CLANG_NAME.test(basename(driver)) ? [CLANG_QUERY] : []
   const first = await ask('-v', ...combinedArgs)
   const { exitCode, stderr: text } = first
   if (exitCode !== 0) throw broken('it does not report its version', text)
-  const detected = detectFamily(text)
-  if (detected === undefined || !(await containsSignature(driver, detected.family, text))) return undefined
+  const family = FAMILY_NAMES.find((name) => FAMILIES[name].identity.versionLine.test(text))
+  if (family === undefined || !(await containsSignature(driver, family, text))) return undefined
+  const { versionLine, isBasedOnLlvm } = FAMILIES[family].identity
   const target = /^Target: (\S+)$/m.exec(text)?.[1]
   if (target === undefined) return undefined
 
-  const askRest: Ask = async (...args) => (args.join() === combinedArgs.join() ? first : ask(...args))
+  const askRest: typeof ask = async (...args) => (args.join() === combinedArgs.join() ? first : ask(...args))
   const { cxx = isCxxDriver(driver) } = await askDriverMode(components, driver)
-  const parts = await findParts({ ...components, ask: askRest }, { driver, family: detected.family, target, cxx, text })
+  const parts = await findParts({ ...components, ask: askRest }, { driver, family, target, cxx, text })
   if (parts === undefined) return undefined
   const { fromPath, passed, configFolders, configurable } = parts
-  const named = [...new Map([['driver', driver], ...parts.files])].map(([name, file]) => ({
-    name,
-    stamp: stampFile(file),
-  }))
+  const named = [...new Map([['driver', driver], ...parts.files])].map(
+    ([name, file]) => [name, stampFile(file)] as const,
+  )
   const absent = new Set(passed.flatMap((path) => absentPart(path) ?? []))
   // Also watch files that exist but were skipped, since a change such as `chmod +x` could make the driver use them.
   const files = new Map(passed.flatMap((path) => stampFile(path) ?? []).map((stamp) => [stamp.path, stamp]))
-  const digestLines = named.map(async ({ name, stamp }) => {
+  const digestLines = named.map(async ([name, stamp]) => {
     if (stamp === undefined) throw broken(`its ${name} has disappeared`)
     files.set(stamp.path, stamp)
     return `${name} ${await digestOfFile(components.table, stamp)}`
@@ -55,20 +56,13 @@ export async function identifyToolchain(
   const work = [compileProbe(components, driver), ...digestLines]
   await Promise.allSettled(work) // A failure must leave nothing running.
   const [probe, ...digests] = await Promise.all(work)
-  const lines = [
-    detected.family,
-    cxx ? 'c++' : 'c',
-    target,
-    ...configuration(text),
-    ...digests.sort(),
-    `probe ${probe}`,
-  ]
+  const lines = [family, cxx ? 'c++' : 'c', target, ...configuration(text), ...digests.sort(), `probe ${probe}`]
   const identity = lines.join('\n')
   const id = sha256(identity) as ToolchainId
-  const version = `${detected.family} ${detected.version}`
-  const scheme = FAMILIES[detected.family].identity.isBasedOnLlvm && { versionScheme: versionSchemeOf(text) }
+  const version = `${family} ${versionLine.exec(text)?.[1]}`
+  const scheme = isBasedOnLlvm && { versionScheme: versionSchemeOf(text) }
   return {
-    toolchain: { id, family: detected.family, version, ...scheme, target, driver, cxx, configurable },
+    toolchain: { id, family, version, ...scheme, target, driver, cxx, configurable },
     identity,
     files: [...files.values()],
     absent: [...absent],
@@ -80,21 +74,6 @@ export async function identifyToolchain(
 /** Combined with `-v` to save a start of clang (30 ms of CPU). This answer goes to stdout, that of `-v` to stderr. */
 const CLANG_QUERY = '-print-prog-name=clang'
 const CLANG_NAME = /clang/
-
-type Ask = (...args: readonly string[]) => Promise<Answer>
-
-function questions({ processes, pathFolders, temporaryFolder }: ToolchainComponents, driver: string): Ask {
-  const env = { PATH: pathFolders.join(delimiter), LC_ALL: 'C' }
-  return (...args) => askToIdentify(processes, [driver, ...args], { cwd: temporaryFolder, env })
-}
-
-function detectFamily(text: string): { readonly family: CompilerFamily; readonly version: string } | undefined {
-  for (const family of FAMILY_NAMES) {
-    const version = FAMILIES[family].identity.versionLine.exec(text)?.[1]
-    if (version !== undefined) return { family, version }
-  }
-  return undefined
-}
 
 /**
  * Whether the driver's binary contains the signature that it prints. This rules out unknown wrappers, which print the

@@ -7,7 +7,8 @@ import { driverFolders } from '../../../toolchain/program-folders.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { findInPath, isBinary } from '../../../toolchain/toolchain-driver.ts'
 import { stampFile } from '../../../toolchain/toolchain-files.ts'
-import type { Answer, ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
+import type { ProbeComponents } from '../../../toolchain/toolchain-probe.ts'
+import type { Answer } from '../../../toolchain/toolchain-process.ts'
 import { outputOf } from '../../../toolchain/toolchain-query.ts'
 import { FAMILIES } from '../families/families.ts'
 import { joinedPath } from '../includes/header-name.ts'
@@ -15,13 +16,9 @@ import { readConfiguration, reportedConfigFiles, reportedConfigFolders } from '.
 import { reportedSpecs } from './reported-specs.ts'
 import { xcodeChoice } from './xcode-choice.ts'
 
-export interface PartsComponents {
-  readonly processes: ToolchainProcesses
+export interface PartsComponents extends ProbeComponents {
   /** Runs the driver with these arguments. */
   readonly ask: (...args: readonly string[]) => Promise<Answer>
-  /** The PATH in which the driver looks up programs that it runs by name. */
-  readonly pathFolders: readonly string[]
-  readonly temporaryFolder: string
 }
 
 /** What a driver has reported about itself. */
