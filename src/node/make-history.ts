@@ -67,7 +67,7 @@ export function shareActivity(
       const build = history.build(id)
       if (build === undefined) return null
       const jobs = history.jobsOf(id, ACTIVITY_JOBS_MAX)
-      return { ...self, build, jobs, explanation: recorder.explain(build), commands: commands(build) }
+      return { ...self, build, jobs, explanation: recorder.explain(build, history), commands: commands(build) }
     },
   })
   const running = () => [...jobs.running(), ...jobs.runningGuesses()]

@@ -1,4 +1,4 @@
-import { dirname, resolve } from 'node:path'
+import { dirname, isAbsolute, resolve } from 'node:path'
 import { parseSubject } from '../base/programs/tool-names.ts'
 import type { RunningJob } from '../execution/calls/job-log.ts'
 import { foldersIn } from '../execution/calls/named-paths.ts'
@@ -12,7 +12,7 @@ import type { JobStatus } from './job-listing.ts'
 
 /** What a node's activity is made from. */
 export interface ActivitySource {
-  readonly history: Pick<History, 'job' | 'jobsOf' | 'jobsSince' | 'build' | 'builds'>
+  readonly history: Pick<History, 'job' | 'jobsOf' | 'jobsSince' | 'build' | 'builds' | 'recorded'>
   readonly running: () => Iterable<RunningJob>
   readonly commands: (build: BuildStatus) => BuildCommands | undefined
 }
@@ -38,7 +38,7 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
   const sharedJobs = (jobs: readonly JobStatus[]): readonly JobStatus[] => {
     const foldersById = history.folders.ofJobs(jobs.flatMap(({ id }) => id ?? []))
     const isUnmarked = unmarkedAmong(foldersById.values())
-    return jobs.map(withoutHeaders).filter(({ id }) => {
+    return withoutMarkedNames(privacy, jobs).filter(({ id }) => {
       const folders = id === undefined ? undefined : foldersById.get(id)
       return folders !== undefined && isUnmarked(folders)
     })
@@ -70,6 +70,13 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
       jobsOf: (...query) => sharedJobs(history.jobsOf(...query)),
       jobsSince: (...query) => sharedJobs(history.jobsSince(...query)),
       builds: (...query) => history.builds(...query).filter(isShared),
+      recorded(build) {
+        const recorded = history.recorded(build)
+        const calls = withoutMarkedNames(privacy, recorded.calls).map(({ sharing, ...call }) =>
+          sharing && NAMES_PATH.test(`${sharing.why} ${sharing.remedy}`) ? call : { ...call, sharing },
+        )
+        return { ...recorded, calls }
+      },
       job(id) {
         const found = history.job(id)
         const [job] = found ? sharedJobs([found.job]) : []
@@ -88,13 +95,29 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
   }
 }
 
-/** These causes may name a header of another project, which may have been marked since. */
-function withoutHeaders({ noTree, uncached, ...job }: JobStatus): JobStatus {
-  return {
+/** A directory in a text, other than that of the manual. */
+const NAMES_PATH = /(?<!\bdocs)[/\\]/
+
+/**
+ * A job's reasons may name a file of another project, which may have been marked since. A path remains only if it is
+ * absolute, so that this can be checked.
+ */
+function withoutMarkedNames<Job extends JobStatus>(
+  privacy: SharedActivityComponents['privacy'],
+  jobs: readonly Job[],
+): readonly Job[] {
+  const marked = new Map<string, boolean>()
+  const isMarked = (folder: string) => marked.getOrInsertComputed(folder, () => privacy.marksFolders([folder]))
+  const isShown = (name: string) => (isAbsolute(name) ? !isMarked(dirname(name)) : !/[/\\]/.test(name))
+  const shownChange = (change: string) => change.replace(/: (.*)/s, (all, path) => (isShown(path) ? all : ''))
+  return jobs.map((job) => ({
     ...job,
-    ...(noTree && { noTree: { reason: noTree.reason } }),
-    ...(uncached && { uncached: { reason: uncached.reason } }),
-  }
+    ...(job.miss && { miss: shownChange(job.miss) }),
+    ...(job.noEffect && { noEffect: shownChange(job.noEffect) }),
+    ...(job.cause && !isShown(job.cause) && { cause: undefined }),
+    ...(job.noTree && { noTree: { reason: job.noTree.reason } }),
+    ...(job.uncached && { uncached: { reason: job.uncached.reason } }),
+  }))
 }
 
 function foldersOf({ cwd, subject }: RunningJob): readonly string[] {

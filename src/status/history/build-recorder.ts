@@ -63,8 +63,11 @@ export class BuildRecorder {
     history.endBuild(id, exitCode, { ...facts, peers: watch?.result(self) })
   }
 
-  /** Undefined while the build runs. */
-  explain({ id, command, startedAt, endedAt }: BuildStatus): Explanation | undefined {
+  /** Undefined while the build runs. `source` may hide what other machines must not see. */
+  explain(
+    { id, command, startedAt, endedAt }: BuildStatus,
+    source: Pick<History, 'recorded'> = this.#components.history,
+  ): Explanation | undefined {
     const { history, self } = this.#components
     if (endedAt === null) return undefined
     return explainBuild({
@@ -73,7 +76,7 @@ export class BuildRecorder {
       endedAt,
       self,
       commands: history.commands.of(id),
-      ...history.recorded(id),
+      ...source.recorded(id),
     })
   }
 

@@ -104,3 +104,33 @@ test('the history learns late why a result was not stored, and peers do not lear
   assert.deepEqual(reasons(history), [[noTree, uncached]])
   assert.deepEqual(reasons(shared.history), [[{ reason: 'computed-probe' }, { reason: 'changed' }]])
 })
+
+test('no reason names a file of a project that was marked later', () => {
+  const clock = new SimClock()
+  const history = new History({ clock, cores: 2, log: silentLog, database: tablesInMemory(HISTORY_TABLES) })
+  const path = resolve('/secret/plan.h')
+  let isMarked = false
+  const privacy = { marksFolders: (folders: readonly string[]) => isMarked && folders.includes(resolve('/secret')) }
+  const shared = withoutPrivate({ history, running: () => [], privacy })
+  const here = { at: 'local', reason: 'no-peers' } as const
+  const change = { code: 'header-changed', path, count: 2 } as const
+  const advice = { why: `${path} is bound to its directory`, remedy: '', needsRecipe: false }
+  for (const facts of [
+    { place: here, miss: change },
+    { place: here, miss: { ...change, code: 'input-changed' } },
+    { place: here, miss: { code: 'other-directory', advice } },
+    { place: { at: 'cache', name: 'local', noEffect: change } },
+    { place: { at: 'local', reason: 'extra-input', cause: path } },
+    { place: { at: 'local', reason: 'unknown-option', cause: `-fnew=${path}` } },
+  ] as const) {
+    const job = { build: 'b', subject: 'a.c', startedAt: 1, compile: true, phases: { totalMs: 1 }, ...facts }
+    history.add(job, { cwd: resolve('/open'), command: ['gcc', 'a.c'], costMs: 1 })
+  }
+  assert.equal(shared.history.jobsOf('b', 1)[0]?.miss, `header-changed: ${path} and 1 more`)
+  isMarked = true
+  const jobs = shared.history.jobsOf('b', 10)
+  assert.deepEqual([jobs.length, jobs[0]?.miss], [6, 'header-changed'])
+  const pages = jobs.map(({ id = 0 }) => shared.history.job(id))
+  const seen = [jobs, pages, shared.history.jobsSince(0, 10), shared.history.recorded('b')]
+  assert.doesNotMatch(JSON.stringify(seen), /secret|plan/)
+})
