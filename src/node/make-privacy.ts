@@ -39,7 +39,8 @@ export function makePrivacy(
       namedMarkers: namedMarkers({ clock, log }),
       commandOfBuild(id) {
         const build = history.build(id)
-        return build && { cwd: build.cwd, words: [build.command] }
+        // Its quotes may enclose a path with blanks, or a whole script.
+        return build && { cwd: build.cwd, words: [build.command, build.command.replaceAll("'", '')] }
       },
       isNodeUnsafe: () => whyUnsafe() !== undefined,
     }),

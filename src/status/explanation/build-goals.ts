@@ -10,7 +10,7 @@ const UNCACHED_GOAL = /^(?:dist|un|install|maintainer-)?(?:check|tests?|install|
 
 /** Whether a command line has make or ninja build something, as opposed to testing, installing or cleaning. */
 export function buildsWithMakeOrNinja(command: string): boolean {
-  const words = command.split(' ')
+  const words = command.replaceAll("'", '').split(' ')
   const start = words.findIndex((word) => !PREFIX.test(word) && !PREFIX.test(programName(word)))
   const [path = '', ...args] = words.slice(start)
   const program = programName(path)

@@ -189,7 +189,8 @@ const PARALLEL_BY_DEFAULT = /^(?:cargo|ninja|samu|meson)$/
 /** The build's `-j`. A variable or a script may have raised it, which shows in the calls that were usually open. */
 function jobLimit({ build, timeline: { periods, time } }: Facts): number {
   const { command, self } = build
-  const [option, count] = [...command.matchAll(/ (?:-[a-z]*j|--jobs|--parallel)(?:[= ]?(\d+))?(?= |$)/g)].at(-1) ?? []
+  const [option, count] =
+    [...command.matchAll(/ (?:-[a-z]*j|--jobs|--parallel)(?:[= ]?(\d+))?(?=[ ']|$)/g)].at(-1) ?? []
   const byDefault = PARALLEL_BY_DEFAULT.test(programOf(build)) ? self.cores : 1
   const typed = option === undefined ? byDefault : Number(count ?? Number.POSITIVE_INFINITY)
   let leftMs = time.compilesMs / 10 // Calls overlap for a moment, because each is recorded after it has ended.
