@@ -74,7 +74,12 @@ export function shareActivity(
   const shared = activityOf(withoutPrivate({ history, running, privacy }))
   mesh.handle(ACTIVITY_PROTOCOL, activityHandler({ clock, own: shared }))
   const client = (own: OwnActivity) =>
-    new MeshActivity({ clock, sessions, own, peers: () => peers.alive().map(({ id }) => id) })
+    new MeshActivity({
+      clock,
+      sessions,
+      own,
+      peers: () => peers.alive().flatMap(({ id, connected }) => (connected ? id : [])),
+    })
   const forUser = client(
     activityOf({ history, running, commands: ({ id }) => listedCommands(history.commands.of(id)) }),
   )

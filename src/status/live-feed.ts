@@ -24,44 +24,35 @@ export interface LiveFeedComponents {
   readonly lost: () => readonly LostPeer[]
 }
 
+interface Subscriber {
+  readonly send: (news: string) => void
+  /** The id of the last job that it got, by node. Undefined until it has its first event. */
+  lastJobs?: Map<string, number>
+}
+
 /** Sends the mesh's activity to subscribers once a second. Peers are polled only while there are subscribers. */
 export class LiveFeed {
   readonly #components: LiveFeedComponents
-  readonly #watchers = new Set<(news: string) => void>()
+  readonly #subscribers = new Set<Subscriber>()
   readonly #stopping = new AbortController()
-  /** The id of the last job sent, by node. */
-  readonly #lastSent = new Map<string, number>()
   #loop: Promise<void> | undefined
 
   constructor(components: LiveFeedComponents) {
     this.#components = components
   }
 
-  /**
-   * Subscribes to JSON events. Returns a function that unsubscribes, or undefined if there are too many subscribers.
-   */
-  async watch(watcher: (news: string) => void): Promise<(() => void) | undefined> {
-    if (this.#watchers.size >= WATCHERS_MAX || this.#stopping.signal.aborted) return undefined
-    const { clock, activity } = this.#components
-    // Subscribe before fetching, so that a job that ends meanwhile is sent twice rather than lost.
-    const early: string[] = []
-    let deliver = (news: string) => {
-      early.push(news)
-    }
-    const subscriber = (news: string) => deliver(news)
-    this.#watchers.add(subscriber)
+  /** Subscribes to JSON events. Returns a function that unsubscribes, or undefined if there are too many subscribers. */
+  async watch(send: (news: string) => void): Promise<(() => void) | undefined> {
+    if (this.#subscribers.size >= WATCHERS_MAX || this.#stopping.signal.aborted) return undefined
+    const subscriber: Subscriber = { send }
+    this.#subscribers.add(subscriber)
     this.#loop ??= this.#run()
-    const lastHour = await activity.since(clock.wallTime() - ACTIVITY_SPAN_MS).catch((error: unknown) => {
-      this.#watchers.delete(subscriber)
+    const lastHour = await this.#activity().catch((error: unknown) => {
+      this.#subscribers.delete(subscriber)
       throw error
     })
-    // Resume from the oldest job that any subscriber still lacks.
-    for (const { id, last } of lastJobs(lastHour))
-      this.#lastSent.set(id, Math.min(last, this.#lastSent.get(id) ?? last))
-    watcher(this.#news(lastHour))
-    for (const news of early) watcher(news)
-    deliver = watcher
-    return () => this.#watchers.delete(subscriber)
+    this.#send([subscriber], lastHour)
+    return () => this.#subscribers.delete(subscriber)
   }
 
   async stop(): Promise<void> {
@@ -70,30 +61,41 @@ export class LiveFeed {
   }
 
   async #run(): Promise<void> {
-    const { clock, activity } = this.#components
     const { signal } = this.#stopping
-    while (!signal.aborted && this.#watchers.size > 0) {
-      await pause(clock, ACTIVITY_INTERVAL_MS, signal)
+    while (!signal.aborted && this.#subscribers.size > 0) {
+      await pause(this.#components.clock, ACTIVITY_INTERVAL_MS, signal)
+      const ready = [...this.#subscribers].filter(({ lastJobs }) => lastJobs)
+      // Resume from the oldest job that any subscriber lacks. A node may have missed its first event.
+      const oldest = (node: string) => Math.min(...ready.map(({ lastJobs }) => lastJobs?.get(node) ?? 0))
+      const after = new Map(ready[0]?.lastJobs?.keys().map((node) => [node, oldest(node)]))
       // A failed round reports no activity; the next one asks for the same jobs again.
-      const all = await activity.since(clock.wallTime() - ACTIVITY_SPAN_MS, this.#lastSent).catch(() => [])
-      for (const { id, last } of lastJobs(all)) this.#lastSent.set(id, last)
-      const news = this.#news(all)
-      for (const watcher of this.#watchers) watcher(news)
+      const activity = ready.length === 0 ? [] : await this.#activity(after).catch(() => [])
+      this.#send(
+        ready.filter((each) => this.#subscribers.has(each)),
+        activity,
+      )
     }
-    this.#lastSent.clear()
     this.#loop = undefined
   }
 
-  #news(activity: readonly NodeActivity[]): string {
-    const { clock, nodes, lost } = this.#components
-    return JSON.stringify({ now: clock.wallTime(), nodes: nodes(), lost: lost(), activity } satisfies LiveNews)
+  #activity(after?: ReadonlyMap<string, number>): Promise<readonly NodeActivity[]> {
+    const { clock, activity } = this.#components
+    return activity.since(clock.wallTime() - ACTIVITY_SPAN_MS, after)
   }
-}
 
-/** The id of each node's last job, for nodes that have any. */
-function lastJobs(activity: readonly NodeActivity[]): readonly { readonly id: string; readonly last: number }[] {
-  return activity.flatMap(({ id, jobs }) => {
-    const last = jobs.at(-1)?.id
-    return last === undefined ? [] : [{ id, last }]
-  })
+  #send(subscribers: readonly Subscriber[], all: readonly NodeActivity[]): void {
+    const { clock, nodes, lost } = this.#components
+    const mesh = { now: clock.wallTime(), nodes: nodes(), lost: lost() }
+    for (const subscriber of subscribers) {
+      subscriber.lastJobs ??= new Map()
+      const { send, lastJobs } = subscriber
+      const activity = all.map((node) => {
+        const last = lastJobs.get(node.id) ?? 0
+        const jobs = node.jobs.filter(({ id = 0 }) => id > last)
+        lastJobs.set(node.id, Math.max(last, ...jobs.map(({ id = 0 }) => id)))
+        return { ...node, jobs }
+      })
+      send(JSON.stringify({ ...mesh, activity } satisfies LiveNews))
+    }
+  }
 }

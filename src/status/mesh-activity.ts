@@ -29,13 +29,13 @@ export interface MeshActivityComponents {
   readonly own: OwnActivity
 }
 
-/** How long to skip a peer that did not answer. */
-const RETRY_AFTER_MS = 30_000
+/** How long to skip a peer that did not answer. The time doubles with each failure in a row. */
+const SKIPPED_MS = { first: 1_000, max: 30_000 }
 
 /** Collects the build activity of the whole mesh by asking each node about its own builds. */
 export class MeshActivity {
   readonly #components: MeshActivityComponents
-  readonly #skipUntil = lruCache<PeerId, number>(PEERS_MAX)
+  readonly #skipped = lruCache<PeerId, { readonly ms: number; readonly until: number }>(PEERS_MAX)
 
   constructor(components: MeshActivityComponents) {
     this.#components = components
@@ -75,7 +75,7 @@ export class MeshActivity {
     requestFor: (peer: PeerId) => ActivityRequest,
   ): Promise<readonly { readonly answer: T; readonly askedAt: number }[]> {
     const { clock, peers } = this.#components
-    const responsive = peers().filter((peer) => (this.#skipUntil.get(peer) ?? 0) <= clock.now())
+    const responsive = peers().filter((peer) => (this.#skipped.get(peer)?.until ?? 0) <= clock.now())
     const answers = await Promise.all(
       responsive.map(async (peer) => {
         const askedAt = clock.wallTime()
@@ -88,20 +88,19 @@ export class MeshActivity {
 
   async #ask<T>(peer: PeerId, request: ActivityRequest, shape: Shape<T>): Promise<T | undefined> {
     const { clock, sessions } = this.#components
+    const exchange = async (session: MeshSession, signal: AbortSignal) => {
+      await session.write(encodeActivityRequest(request), signal)
+      return receiveJson(session, shape, signal)
+    }
     try {
-      return await withDeadline(clock, STATUS_FORWARD_MS, undefined, (signal) =>
-        sessions.use(
-          peer,
-          ACTIVITY_PROTOCOL,
-          async (session) => {
-            await session.write(encodeActivityRequest(request), signal)
-            return receiveJson(session, shape, signal)
-          },
-          signal,
-        ),
+      const answer = await withDeadline(clock, STATUS_FORWARD_MS, undefined, (signal) =>
+        sessions.use(peer, ACTIVITY_PROTOCOL, (session) => exchange(session, signal), signal),
       )
+      this.#skipped.delete(peer)
+      return answer
     } catch {
-      this.#skipUntil.set(peer, clock.now() + RETRY_AFTER_MS)
+      const ms = Math.min(SKIPPED_MS.max, 2 * (this.#skipped.get(peer)?.ms ?? 0) || SKIPPED_MS.first)
+      this.#skipped.set(peer, { ms, until: clock.now() + ms })
       return undefined
     }
   }

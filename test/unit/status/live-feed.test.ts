@@ -16,12 +16,14 @@ function busyNode() {
     })
   }
   const asked: number[] = []
+  const state = { answers: true }
   const since = async (_moment: number, after: ReadonlyMap<string, number> = new Map()) => {
     asked.push(after.get('pi') ?? 0)
+    if (!state.answers) return []
     const jobs = jobsAfter(after.get('pi') ?? 0)
     return [{ id: 'pi', name: 'pi', now: clock.wallTime(), running: [], jobs, builds: [] }] satisfies NodeActivity[]
   }
-  return { clock, asked, feed: new LiveFeed({ clock, activity: { since }, nodes: () => [], lost: () => [] }) }
+  return { clock, asked, state, feed: new LiveFeed({ clock, activity: { since }, nodes: () => [], lost: () => [] }) }
 }
 
 const numbersIn = (news: string): readonly number[] =>
@@ -38,6 +40,19 @@ test('each subscriber gets each job once, as others join and leave', async () =>
   await clock.run(2_000)
   assert.deepEqual(heard.first, [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14])
   assert.deepEqual(heard.second, [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16])
+  await feed.stop()
+})
+
+test('a subscriber gets the earlier jobs of a node that missed its first event', async () => {
+  const { clock, state, feed } = busyNode()
+  const heard: Record<'first' | 'second', number[]> = { first: [], second: [] }
+  await feed.watch((news) => heard.first.push(...numbersIn(news)))
+  state.answers = false
+  await feed.watch((news) => heard.second.push(...numbersIn(news)))
+  state.answers = true
+  await clock.run(1_500)
+  const all = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11]
+  assert.deepEqual(heard, { first: all, second: all })
   await feed.stop()
 })
 
