@@ -18,6 +18,8 @@ const isRunningJob = fields({
   subject: text,
   /** The peer compiling it; null if it runs locally or is waiting. */
   peer: nullable(text),
+  /** That peer's id, since names may repeat. */
+  peerId: added(text),
   /** Whether a compiler is running for it, and for how long. */
   runs: flag,
   runsMs: added(number),
@@ -91,7 +93,7 @@ export function ownActivity(
       build: build ?? null,
       startedAt,
       subject,
-      peer: at === undefined || at === 'here' ? null : nameOf(at),
+      ...(at === undefined || at === 'here' ? { peer: null } : { peer: nameOf(at), peerId: at }),
       runs: at !== undefined,
       runsMs: at === undefined ? 0 : Math.max(0, now - atSince),
       ...(isGuess && { guess: true }),

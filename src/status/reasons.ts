@@ -204,9 +204,13 @@ const WILL_HIT = 'No action needed: the same call on the same files in this dire
 const BY_PREPROCESSED_TEXT = 'It is cached by its preprocessed text, so each hit costs one run of the preprocessor.'
 const MAY_MISS = 'Its result is not in this machine’s cache, so the next build may run it again.'
 
-/** When the launcher execs the compiler, the exit code is unknown; a remote failure is then the best evidence. */
-export function hasFailed({ reason, exitCode = null }: Pick<JobStatus, 'reason' | 'exitCode'>): boolean {
-  return exitCode === null ? reason === 'remote-failed' : exitCode !== 0
+/** When the launcher execs the compiler, the exit code is unknown; a remote failure or a missing output is then the evidence. */
+export function hasFailed({
+  reason,
+  exitCode = null,
+  uncached,
+}: Pick<JobStatus, 'reason' | 'exitCode' | 'uncached'>): boolean {
+  return exitCode === null ? reason === 'remote-failed' || uncached?.reason === 'failed' : exitCode !== 0
 }
 
 function lookUp<T>(table: Readonly<Record<string, T>>, name: string): T | undefined {
@@ -214,7 +218,7 @@ function lookUp<T>(table: Readonly<Record<string, T>>, name: string): T | undefi
 }
 
 /** Whether to mark a job as failed. For a configure test, cached or not, failing is an ordinary answer. */
-export function showsAsFailed(job: Pick<JobStatus, 'reason' | 'exitCode' | 'compile' | 'cache'>): boolean {
+export function showsAsFailed(job: Pick<JobStatus, 'reason' | 'exitCode' | 'uncached' | 'compile' | 'cache'>): boolean {
   const isProbe = job.reason === 'configure-test' || (job.cache !== null && !job.compile)
   return hasFailed(job) && !isProbe
 }

@@ -1,5 +1,5 @@
 import { dirname, isAbsolute, resolve } from 'node:path'
-import { parseSubject } from '../base/programs/tool-names.ts'
+import { DEFAULT_TOOL, parseSubject } from '../base/programs/tool-names.ts'
 import type { RunningJob } from '../execution/calls/job-log.ts'
 import { foldersIn } from '../execution/calls/named-paths.ts'
 import type { Privacy } from '../execution/privacy/privacy.ts'
@@ -45,13 +45,14 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
   }
 
   /** Only its calls and commands show what a build works on, so it is hidden until the first. */
-  const isShared = ({ id, cwd }: BuildStatus): boolean => {
+  const isShared = ({ id, cwd, command }: BuildStatus): boolean => {
     const calls = [...running()].filter(({ build }) => build === id)
     const commands = history.commands.of(id)
     const hasPrivateCommand = commands?.hasPrivate || (commands?.folders?.length ? false : undefined)
     const known = [...calls.map(({ isPrivate = false }) => isPrivate), history.hasPrivateJob(id), hasPrivateCommand]
     const folders = known.includes(false) && !known.includes(true) ? history.folders.ofBuild(id) : undefined
-    const others = [cwd, ...calls.flatMap(foldersOf), ...(commands?.folders ?? [])]
+    const named = foldersIn(cwd, namedPaths(DEFAULT_TOOL, command.split(/[ '=]/)))
+    const others = [cwd, ...named, ...calls.flatMap(foldersOf), ...(commands?.folders ?? [])]
     return folders !== undefined && !privacy.marksFolders([...new Set([...folders, ...others])])
   }
 

@@ -1,5 +1,5 @@
 import { wholeNumber } from '../../node/settings/setting-kinds.ts'
-import { BUILDS_LISTED_MAX, isNumberedBuildList, type NumberedBuild } from '../../status/history/builds.ts'
+import { BUILDS_LISTED_MAX, isNumberedBuildList, type NumberedBuild, resultOf } from '../../status/history/builds.ts'
 import { type Command, JSON_FLAG } from '../command.ts'
 import { EXIT, noNode } from '../exit-codes.ts'
 import { numberFlag } from '../number-flag.ts'
@@ -30,19 +30,19 @@ export const builds: Command = {
 }
 
 function buildsTable(listed: readonly NumberedBuild[], now: number, paint: Paint): string {
-  const rows = listed.map(({ number, startedAt, endedAt, exitCode, compiles, cached, remote, command, cwd }) => [
-    String(number),
-    dayAndTime(startedAt, now),
-    elapsed((endedAt ?? now) - startedAt),
-    endedAt === null
-      ? 'running'
-      : exitCode === 0
-        ? 'ok'
-        : { text: exitCode ? 'failed' : 'interrupted', paint: paint.bad },
-    ...[compiles, cached, remote].map(String),
-    cut(command, COMMAND_COLUMNS),
-    cwd,
-  ])
+  const rows = listed.map((build) => {
+    const { number, startedAt, endedAt, compiles, cached, remote, command, cwd } = build
+    const result = resultOf(build)
+    return [
+      String(number),
+      dayAndTime(startedAt, now),
+      elapsed((endedAt ?? now) - startedAt),
+      result === 'running' || result === 'ok' ? result : { text: result, paint: paint.bad },
+      ...[compiles, cached, remote].map(String),
+      cut(command, COMMAND_COLUMNS),
+      cwd,
+    ]
+  })
   const head = ['BUILD', 'AT', 'TIME', 'RESULT', 'COMPILES', 'CACHED', 'REMOTE', 'COMMAND', 'DIRECTORY']
   return textTable([head.map((text) => ({ text, paint: paint.muted })), ...rows])
 }

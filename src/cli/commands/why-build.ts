@@ -11,7 +11,7 @@ import {
   slotsText,
   TIME_PARTS,
 } from '../../status/explanation/explanation.ts'
-import { isNumberedBuildList } from '../../status/history/builds.ts'
+import { ENDINGS, isNumberedBuildList, resultOf } from '../../status/history/builds.ts'
 import { isJobList } from '../../status/job-listing.ts'
 import type { CommandCall, Context } from '../command.ts'
 import { CommandError, EXIT, type ExitCode, noNode } from '../exit-codes.ts'
@@ -64,10 +64,9 @@ export function buildText(
   columns = Number.POSITIVE_INFINITY,
   paint: Paint = PLAIN,
 ): string {
-  const { command, cwd, startedAt, endedAt, exitCode, compiles, cached } = build
+  const { command, cwd, startedAt, endedAt, compiles, cached } = build
   const { time, machines, local, misses, lookAhead, bestChange } = explanation
   const wallMs = (endedAt ?? now) - startedAt
-  const ending = exitCode === 0 ? 'took' : exitCode === null ? 'was interrupted after' : 'failed after'
   const head = (...names: readonly string[]) => names.map((text) => ({ text, paint: paint.muted }))
   const indented = (text: string) =>
     wrap(text, columns - 4)
@@ -76,7 +75,7 @@ export function buildText(
   const reasons = (title: string, groups: readonly ReasonGroup[]) =>
     groups.length === 0 ? [] : [`${paint.strong(title)}\n${groups.flatMap(reasonLines).map(indented).join('')}`]
   return [
-    `${paint.strong(cut(command, columns))}\n  in ${printable(cwd)}, at ${dayAndTime(startedAt, now)}\n  ${ending} ${elapsed(wallMs)}: ${counted(compiles, 'compile')}, ${cached} cached\n`,
+    `${paint.strong(cut(command, columns))}\n  in ${printable(cwd)}, at ${dayAndTime(startedAt, now)}\n  ${ENDINGS[resultOf(build)]} ${elapsed(wallMs)}: ${counted(compiles, 'compile')}, ${cached} cached\n`,
     textTable([
       head('PART', 'TIME', 'SHARE'),
       ...TIME_PARTS.filter(([part]) => time[part] > 0).map(([part, label]) => [

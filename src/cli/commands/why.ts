@@ -27,7 +27,8 @@ export const why: Command = {
   words: ['why'],
   summary: 'explain a build’s duration, or where a file was compiled and why',
   argument: '[FILE|NUMBER]',
-  notes: 'By default, it explains the last build. `hg builds` lists the numbers of the others.',
+  notes:
+    'By default, it explains the last build. FILE is a source, an object or a header. `hg builds` lists the numbers of the others.',
   flags: [JSON_FLAG],
   run: async (call, context) => {
     const { argument, flags } = call

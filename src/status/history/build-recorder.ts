@@ -12,6 +12,7 @@ import type { RecordedBuild } from '../explanation/recorded-build.ts'
 import type { BuildStatus } from './builds.ts'
 import { listedCommands } from './command-history.ts'
 import type { BuildBeginning, BuildEnd, History } from './history.ts'
+import { leftNoOutput } from './left-no-output.ts'
 
 export interface BuildRecorderComponents {
   readonly clock: Clock
@@ -35,6 +36,7 @@ const WATCHED_MAX = 64
 export class BuildRecorder {
   readonly #components: BuildRecorderComponents
   readonly #watches = lruCache<string, PeerWatch>(WATCHED_MAX)
+  readonly #exitCodes = lruCache<string, PromiseWithResolvers<number | null>>(WATCHED_MAX)
   readonly #stopping = new AbortController()
   #ide: { readonly id: string; endedAt: number; exitCode: number } | undefined
   #loop: Promise<void> | undefined
@@ -46,19 +48,27 @@ export class BuildRecorder {
   begin(build: BuildBeginning, startedAt?: number): void {
     this.#components.history.beginBuild(build, startedAt)
     this.#watches.set(build.id, new PeerWatch())
+    this.#exitCodes.set(build.id, Promise.withResolvers())
     this.#loop ??= this.#watch()
   }
 
   add(record: JobRecord, called: CalledWith): void {
     const build = record.build ?? this.#ideBuildOf(record, called)
     if (build !== undefined) this.#watches.get(build)?.noteCall(record, called)
-    this.#components.history.add(build === record.build ? record : { ...record, build }, called)
+    // A build that succeeds may have renamed the output at once.
+    const ending = build !== undefined && leftNoOutput(record, called) ? this.#exitCodes.get(build) : undefined
+    const unstored = ending?.promise.then((exitCode) => (exitCode ? ({ reason: 'failed' } as const) : called.unstored))
+    this.#components.history.add(
+      build === record.build ? record : { ...record, build },
+      unstored ? { ...called, unstored } : called,
+    )
   }
 
   end(id: string, exitCode: number | null, facts: Omit<BuildEnd, 'peers'> = {}): void {
     const { history, peers, ownLoad, self } = this.#components
     const watch = this.#watches.get(id)
     this.#watches.delete(id)
+    this.#exitCodes.get(id)?.resolve(exitCode)
     watch?.sample(peers(), ownLoad())
     history.endBuild(id, exitCode, { ...facts, peers: watch?.result(self) })
   }

@@ -1,4 +1,4 @@
-import { added, both, counts, fields, list, nullable, number, type Shaped, text } from '../../base/data/shape.ts'
+import { added, both, counts, fields, flag, list, nullable, number, type Shaped, text } from '../../base/data/shape.ts'
 
 /** One run of `hgbuild`. */
 export const isBuildStatus = fields({
@@ -11,6 +11,8 @@ export const isBuildStatus = fields({
   startedAt: number,
   endedAt: nullable(number),
   exitCode: nullable(number),
+  /** Set if its node stopped before it did. It ran at least until `endedAt`, and its result is unknown. */
+  endUnknown: added(flag),
   compiles: number,
   /** Remote compiles, cache hits and local compiles. */
   remote: number,
@@ -20,6 +22,8 @@ export const isBuildStatus = fields({
   byPeer: counts,
   /** The single-core time that all calls took, or would have taken locally. */
   costMs: number,
+  /** The part of it that ran on peers or came from the cache. */
+  savedCpuMs: added(number),
   /** Estimated time saved by peers and the cache; null if there was none, or the build is still running. */
   savedMs: nullable(number),
   /** The compile count and duration of a similar earlier build; null if there is none, or this build has ended. */
@@ -28,6 +32,21 @@ export const isBuildStatus = fields({
   listed: added(number),
 })
 export type BuildStatus = Shaped<typeof isBuildStatus>
+
+/** The words that precede the duration of a build with each result. */
+export const ENDINGS = {
+  running: 'has run for',
+  ok: 'took',
+  failed: 'failed after',
+  interrupted: 'was interrupted after',
+  unknown: 'has an unknown result, and ran for at least',
+} as const
+
+export function resultOf({ endedAt, exitCode, endUnknown }: BuildStatus): keyof typeof ENDINGS {
+  if (endedAt === null) return 'running'
+  if (exitCode === null) return endUnknown ? 'unknown' : 'interrupted'
+  return exitCode === 0 ? 'ok' : 'failed'
+}
 
 export const BUILDS_LISTED_MAX = 1_000
 
@@ -54,7 +73,7 @@ export function expectedOf(
 
 /** `make -j8` builds the same as `make -j4`. */
 function withoutJobs(command: string): string {
-  return command.replace(/ (?:-j ?\d*|--jobs(?:[= ]\d+)?)(?= |$)/g, '')
+  return command.replace(/ (?:-j ?\d*|--jobs(?:[= ]\d+)?)(?=[ ']|$)/g, '')
 }
 
 /** Below this share, a build's own rate says more about its start than about its end. */

@@ -334,9 +334,11 @@ export class History {
     return this.#tables.read(() => rows.map((row) => checked(this.#build(row), isBuildStatus))) ?? []
   }
 
-  #build({ id, command, cwd, started_at, ended_at, exit_code }: Row): BuildStatus {
+  #build({ id, command, cwd, started_at, ended_at, exit_code, peers }: Row): BuildStatus {
     const { helpedMs, ...sums } = this.#sumsOf(String(id))
     const times = { startedAt: Number(started_at), endedAt: numberOrNull(ended_at) }
+    // A node that sees a build end records its machines.
+    const endUnknown = ended_at !== null && exit_code === null && peers === null
     const left = this.#compilesLeft.get(String(id))?.()
     return {
       id: String(id),
@@ -344,8 +346,10 @@ export class History {
       cwd: String(cwd),
       ...times,
       exitCode: numberOrNull(exit_code),
+      ...(endUnknown && { endUnknown }),
       ...sums,
-      savedMs: savedMs({ ...times, ...sums, helpedMs }, this.#components.cores) ?? null,
+      savedCpuMs: helpedMs,
+      savedMs: endUnknown ? null : (savedMs({ ...times, ...sums, helpedMs }, this.#components.cores) ?? null),
       expected: ended_at === null ? this.#expected(String(command), String(cwd), sums.compiles) : null,
       ...(left !== undefined && { listed: sums.compiles + left }),
     }

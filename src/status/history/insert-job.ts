@@ -55,8 +55,8 @@ export function insertJob(
       toJson(record.uncached),
     )
   const words = command.join('\0')
-  const hasSources = compile || (!record.link && sourcesIn(command).length > 0)
-  if (hasSources && words.length <= HISTORY_COMMAND_MAX_BYTES)
+  const isWork = compile || record.link || sourcesIn(command).length > 0
+  if (isWork && words.length <= HISTORY_COMMAND_MAX_BYTES)
     tables.get('INSERT INTO commands VALUES (?, ?, ?)').run(lastInsertRowid, cwd, words)
   return Number(lastInsertRowid)
 }

@@ -126,11 +126,19 @@ test('no reason names a file of a project that was marked later', () => {
     const job = { build: 'b', subject: 'a.c', startedAt: 1, compile: true, phases: { totalMs: 1 }, ...facts }
     history.add(job, { cwd: resolve('/open'), command: ['gcc', 'a.c'], costMs: 1 })
   }
+  history.beginBuild({ id: 'b', command: `make 'CFLAGS=-O2 -include ${path}'`, cwd: resolve('/open') })
+  assert.ok(shared.history.build('b'))
   assert.equal(shared.history.jobsOf('b', 1)[0]?.miss, `header-changed: ${path} and 1 more`)
   isMarked = true
   const jobs = shared.history.jobsOf('b', 10)
   assert.deepEqual([jobs.length, jobs[0]?.miss], [6, 'header-changed'])
   const pages = jobs.map(({ id = 0 }) => shared.history.job(id))
-  const seen = [jobs, pages, shared.history.jobsSince(0, 10), shared.history.recorded('b')]
+  const seen = [
+    jobs,
+    pages,
+    shared.history.builds(0, 10),
+    shared.history.jobsSince(0, 10),
+    shared.history.recorded('b'),
+  ]
   assert.doesNotMatch(JSON.stringify(seen), /secret|plan/)
 })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
+import { nextTurn } from '../../../../src/base/clock.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { tablesInMemory } from '../../../../src/base/state/tables-file.ts'
 import { buildText } from '../../../../src/cli/commands/why-build.ts'
@@ -9,6 +10,7 @@ import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import { BuildRecorder, IDE_PAUSE_MS } from '../../../../src/status/history/build-recorder.ts'
 import { History } from '../../../../src/status/history/history.ts'
 import { HISTORY_TABLES } from '../../../../src/status/history/history-file.ts'
+import { showsAsFailed } from '../../../../src/status/reasons.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { SimRandom } from '../../../sim/random.ts'
 import { announcementOf } from '../../scheduler/peers/announcements.ts'
@@ -94,4 +96,26 @@ test('the days count the CPU time that was saved, and the work for each client',
     history.jobsSince(0, 9).map(({ onSave }) => onSave),
     [true, undefined],
   )
+})
+
+test('a call without an exit code has failed if it left no output and its build failed', async (t) => {
+  const { history, recorder, compile } = node(t)
+  const failures = async (build: string, exitCode: number | null) => {
+    const link = (subject: string) =>
+      compile({ build, subject, compile: false, link: true }, { cwd: import.meta.dirname })
+    recorder.begin({ id: build, command: 'make', cwd: '/p' })
+    await link('missing')
+    await link('.') // Like /dev/null, it is no file whose time could tell.
+    await compile({ build, subject: 'unclear.c' }, { command: ['cc', '@options'] })
+    recorder.end(build, exitCode)
+    await link('late')
+    await nextTurn()
+    assert.equal(history.build(build)?.endUnknown, undefined)
+    return history
+      .jobsOf(build, 10)
+      .filter(showsAsFailed)
+      .map(({ subject }) => subject)
+  }
+  assert.deepEqual(await failures('failed', 2), ['missing', 'late'])
+  assert.deepEqual([await failures('succeeded', 0), await failures('interrupted', null)], [[], []])
 })

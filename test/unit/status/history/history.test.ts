@@ -55,6 +55,7 @@ test('jobs and builds outlive the node', async (context) => {
     here: 0,
     byPeer: { pi: 1 },
     costMs: 100,
+    savedCpuMs: 50,
     savedMs: null,
     expected: null,
   })
@@ -103,8 +104,8 @@ test('a build left open by a killed node ends with its last job', async (context
   killed.write()
   const next = open()
   next.start()
-  const { endedAt, exitCode } = next.build('b') ?? {}
-  assert.deepEqual([endedAt, exitCode], [clock.wallTime() + 600, null])
+  const { endedAt, exitCode, endUnknown } = next.build('b') ?? {}
+  assert.deepEqual([endedAt, exitCode, endUnknown], [clock.wallTime() + 600, null, true])
   await Promise.all([killed.stop(), next.stop()])
 })
 
@@ -192,6 +193,23 @@ test('a file is found by its path or the end of it, and the last compile counts'
     assert.equal(history.lastOf(asked)?.cache, 'local', asked)
   }
   assert.equal(history.lastOf('ain.c'), undefined)
+  await history.stop()
+})
+
+test('an object leads to the compile that wrote it, even if its source was compiled again', async (context) => {
+  const history = historyIn(context).open()
+  const compile = (name: string, called: object) =>
+    history.add(record({ place: { ...PEER, name } }), { ...CALLED, ...called })
+  compile('old', { output: 'build/a.o' })
+  compile('recorded', { output: 'build/a.o' })
+  compile('named', { command: ['cc', '-c', 'a.c', '-o', 'debug/other.o'] })
+  compile('default', {})
+  const names = ['build/a.o', resolve('/project/build/a.o'), 'other.o', resolve('/project/a.o'), 'b.o', 'a.c']
+  assert.deepEqual(
+    names.map((name) => history.lastOf(name)?.peer),
+    ['recorded', 'recorded', 'named', 'default', undefined, 'default'],
+  )
+  assert.equal(history.lastOf('other.o')?.path, resolve('/project/a.c'))
   await history.stop()
 })
 
