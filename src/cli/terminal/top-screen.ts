@@ -1,6 +1,6 @@
 import { printable } from '../../base/data/printable.ts'
 import type { NodeActivity } from '../../status/activity.ts'
-import { type BuildStatus, buildProgress } from '../../status/history/builds.ts'
+import { type BuildStatus, buildProgress, ENDINGS, resultOf } from '../../status/history/builds.ts'
 import { busySlots, jobsOn, unavailableLabel } from '../../status/machine-jobs.ts'
 import type { WorkerStatus } from '../../status/snapshot.ts'
 import { type Paint, PLAIN } from './paint.ts'
@@ -44,7 +44,7 @@ export function topScreen(
   const head = `${counted(nodes.length, 'machine')}, ${running} of ${slots} slots busy`
   const width = Math.min(24, Math.max(8, ...nodes.map(({ name }) => textWidth(printable(name)))))
   const machines = nodes.flatMap((node) => {
-    const files = filesOn(node.name, { activity, now }, columns - 2)
+    const files = filesOn(node.id, { activity, now }, columns - 2)
     const name = startWithin(printable(node.name), width)
     const busy = busySlots(node, activity)
     const bar = node.slots === 0 ? '' : `[${'#'.repeat(Math.min(node.slots, busy)).padEnd(node.slots, '.')}]`
@@ -71,15 +71,17 @@ function buildsOf(activity: readonly NodeActivity[]): readonly MachineBuild[] {
 function runningLine(build: MachineBuild, now: number, columns: number): string {
   const progress = buildProgress(build, now)
   const left = progress?.leftMs === undefined ? '' : `, about ${elapsed(progress.leftMs)} left`
-  const all = progress === undefined ? '' : ` of ${progress.total}`
-  const counts = `: ${build.compiles}${all} compiles, ${build.cached} cached${left}`
+  const done = progress
+    ? `${build.compiles} of ${counted(progress.total, 'compile')}`
+    : counted(build.compiles, 'compile')
+  const counts = `: ${done}, ${build.cached} cached${left}`
   return cut(`${build.machine}: ${build.command}`, columns - counts.length) + counts
 }
 
-function endedLine({ machine, command, compiles, cached, startedAt, endedAt, exitCode }: MachineBuild): string {
-  const ending = exitCode === 0 ? 'took' : exitCode === null ? 'was interrupted after' : 'failed after'
+function endedLine(build: MachineBuild): string {
+  const { machine, command, compiles, cached, startedAt, endedAt } = build
   const time = elapsed((endedAt ?? startedAt) - startedAt)
-  return `Last build ${ending} ${time}: ${counted(compiles, 'compile')}, ${cached} cached (${machine}: ${command})`
+  return `Last build ${ENDINGS[resultOf(build)]} ${time}: ${counted(compiles, 'compile')}, ${cached} cached (${machine}: ${command})`
 }
 
 /** A long path loses its beginning, so that the file's name and what follows it remain. */
@@ -88,9 +90,9 @@ function filesOn(
   { activity, now }: Pick<TopView, 'activity' | 'now'>,
   columns: number,
 ): readonly string[] {
-  return jobsOn(machine, activity).map(({ subject, startedAt, runsMs = now - startedAt, client, guess }) => {
+  return jobsOn(machine, activity).map(({ subject, startedAt, runsMs = now - startedAt, client, peer, guess }) => {
     const before = `${elapsed(Math.max(0, runsMs)).padStart(8)}  `
-    const after = `${client === machine ? '' : `  for ${client}`}${guess ? '  (started early)' : ''}`
+    const after = `${peer === null ? '' : `  for ${client}`}${guess ? '  (started early)' : ''}`
     const room = Math.max(PATH_MIN_COLUMNS, columns - before.length - textWidth(after))
     return before + (textWidth(subject) <= room ? subject : `…${endWithin(subject, room - 1)}`) + after
   })

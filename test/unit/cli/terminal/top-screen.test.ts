@@ -16,7 +16,7 @@ const ACTIVITY = [
     now: 10_000,
     jobs: [],
     running: [
-      { build: 'b', startedAt: 8_000, subject: 'src/server.c', peer: 'pi', runs: true },
+      { build: 'b', startedAt: 8_000, subject: 'src/server.c', peer: 'pi', peerId: 'pi', runs: true },
       { build: 'b', startedAt: 9_000, subject: 'waits.c', peer: null, runs: false },
     ],
     builds: [
