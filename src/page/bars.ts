@@ -6,8 +6,8 @@ export type BarOutcome = 'peer' | 'cache' | 'here' | 'failed' | 'running' | 'gue
 
 /** One compile on the timeline. Times are in milliseconds since 1970. */
 export interface Bar {
+  /** The ids of the machine that did the work, and of the one whose build it belongs to. */
   readonly machine: string
-  /** The machine whose build it belongs to. */
   readonly client: string
   readonly from: number
   readonly to: number
@@ -21,7 +21,7 @@ export interface Bar {
   readonly count: number
 }
 
-export function outcomeOf(job: JobStatus): Exclude<BarOutcome, 'running' | 'guess'> {
+function outcomeOf(job: JobStatus): Exclude<BarOutcome, 'running' | 'guess'> {
   const { peer, cache } = job
   if (showsAsFailed(job)) return 'failed'
   if (peer !== null) return 'peer'
@@ -33,12 +33,12 @@ export function linkOf(node: string, { id }: JobStatus): string {
 }
 
 /** The bar of a finished job, on the machine that did the work. */
-export function endedBar({ id, name }: Pick<NodeActivity, 'id' | 'name'>, job: JobStatus): Bar {
+export function endedBar({ id }: Pick<NodeActivity, 'id'>, job: JobStatus): Bar {
   const { totalMs = 0, remoteMs, queueMs = 0, localMs } = job.phases
   const to = job.startedAt + totalMs
   return {
-    machine: job.peer ?? name,
-    client: name,
+    machine: job.peer === null ? id : (job.producerId ?? job.peer),
+    client: id,
     from: to - (remoteMs === undefined ? (localMs ?? totalMs) : remoteMs - queueMs),
     to,
     outcome: outcomeOf(job),
@@ -50,11 +50,11 @@ export function endedBar({ id, name }: Pick<NodeActivity, 'id' | 'name'>, job: J
 }
 
 /** The bars of a node's running compiles and guesses. */
-export function runningBars({ name, running, now }: NodeActivity): readonly Bar[] {
+export function runningBars({ id, running, now }: NodeActivity): readonly Bar[] {
   return running
     .filter(({ runs }) => runs)
-    .map(({ startedAt, runsMs = now - startedAt, subject, peer, guess }) => {
-      const place = { machine: peer ?? name, from: now - Math.max(0, runsMs), to: now, isRemote: peer !== null }
-      return { ...place, client: name, outcome: guess ? 'guess' : 'running', label: subject, link: undefined, count: 1 }
+    .map(({ startedAt, runsMs = now - startedAt, subject, peer, peerId = id, guess }) => {
+      const place = { machine: peerId, from: now - Math.max(0, runsMs), to: now, isRemote: peer !== null }
+      return { ...place, client: id, outcome: guess ? 'guess' : 'running', label: subject, link: undefined, count: 1 }
     })
 }

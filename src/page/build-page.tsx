@@ -1,29 +1,47 @@
 import { useState } from 'preact/hooks'
 import { type BuildPage, isBuildPage } from '../status/activity.ts'
 import type { ReasonGroup } from '../status/explanation/explanation.ts'
+import { resultOf } from '../status/history/builds.ts'
 import type { JobStatus } from '../status/job-listing.ts'
+import { showsAsFailed } from '../status/reasons.ts'
 import { linkOf } from './bars.ts'
 import { type Advice, criticalPath, localReasons, reasonsMissed, slowest } from './build-insight.ts'
 import { Shares } from './builds.tsx'
 import { OtherCommands } from './commands.tsx'
 import { Explained } from './explanation.tsx'
-import { useFetched } from './fetched.ts'
-import { capital, counted, dayAndTime, describePlace, savedTime, shortFolder, span } from './labels.ts'
+import { useFetched, useTitle } from './hooks.ts'
+import { capital, counted, dayAndTime, describePlace, durationOf, savedTime, shortFolder, span } from './labels.ts'
 import { Prose, Why } from './prose.tsx'
-import { useTitle } from './title.ts'
+import { lastSeen, type MeshView } from './store.ts'
+import { Table } from './table.tsx'
 
 const LISTED = 15
 /** The number of example files shown with a reason. */
 const EXAMPLES = 3
 
-/** The page of one build. `round` increases while the build runs, which triggers a reload. */
-export function BuildView({ id, round }: { readonly id: string; readonly round: number }) {
-  const page = useFetched(`/builds/${id}`, isBuildPage, round)
-  if (page.is === 'loading') return <p class="muted">Loading…</p>
-  if (page.is === 'missing' || page.value === null) {
-    return <p>Build not found. It may be too old, or its machine may be offline.</p>
-  }
-  return <Build page={page.value} />
+/** How often the page reloads while its build runs. */
+const RELOAD_MS = 5_000
+
+/** The page of one build. If its machine does not answer, it shows what the events have told. */
+export function BuildView({ id, mesh }: { readonly id: string; readonly mesh: MeshView }) {
+  const isRunning = [...mesh.activity.values()].some(({ builds }) =>
+    builds.some((build) => build.id === id && build.endedAt === null),
+  )
+  const [seen] = lastSeen(mesh).flatMap((node) =>
+    node.builds
+      .filter((build) => build.id === id)
+      .map((build) => ({ ...node, build, jobs: node.jobs.filter((job) => job.build === id) })),
+  )
+  const page = useFetched(`/builds/${id}`, isBuildPage, isRunning || seen ? Math.floor(mesh.now / RELOAD_MS) : 0)
+  if (page === undefined) return <p class="muted">Loading…</p>
+  if (page !== null) return <Build page={page} />
+  if (seen === undefined) return <p>Build not found. It may be too old, or its machine may be offline.</p>
+  return (
+    <>
+      <p class="bad">{seen.name} does not answer. This is what it reported last.</p>
+      <Build page={seen} />
+    </>
+  )
 }
 
 function Build({ page: { id, name, build, jobs, explanation, commands } }: { readonly page: NonNullable<BuildPage> }) {
@@ -31,7 +49,8 @@ function Build({ page: { id, name, build, jobs, explanation, commands } }: { rea
   const compiles = jobs.filter(({ compile }) => compile)
   const links = jobs.filter(({ link }) => link)
   const linksCached = links.filter(({ cache }) => cache !== null).length
-  const { startedAt, endedAt, exitCode } = build
+  const failed = jobs.filter((job) => (job.compile || job.link) && showsAsFailed(job))
+  const result = resultOf(build)
   return (
     <>
       <p>
@@ -40,12 +59,12 @@ function Build({ page: { id, name, build, jobs, explanation, commands } }: { rea
       <section class="card">
         <h1>{build.command}</h1>
         <p class="muted">
-          {name}: {build.cwd}, {dayAndTime(startedAt)}
+          {name}: {build.cwd}, {dayAndTime(build.startedAt)}
         </p>
         <dl class="facts">
-          <Fact name="Duration" value={endedAt === null ? 'still running' : span(endedAt - startedAt)} />
-          {endedAt !== null && exitCode !== 0 && (
-            <Fact name="Result" value={exitCode === null ? 'interrupted' : `failed (exit code ${exitCode})`} />
+          <Fact name="Duration" value={durationOf(build)} />
+          {result !== 'running' && result !== 'ok' && (
+            <Fact name="Result" value={result === 'failed' ? `failed (exit code ${build.exitCode})` : result} />
           )}
           <Fact name="Compiles" value={String(build.compiles)} />
           <Fact
@@ -60,11 +79,12 @@ function Build({ page: { id, name, build, jobs, explanation, commands } }: { rea
           Time saved is the total compile time divided by the number of cores on {name}, minus the build's duration.
         </p>
       </section>
+      <JobsCard title="What failed" node={id} name={name} jobs={failed} />
       {explanation && <Explained explanation={explanation} />}
       <AdviceList
         title={`Why compiles ran locally on ${name}`}
         node={id}
-        advice={localReasons(compiles)}
+        advice={localReasons(compiles).filter(({ jobs }) => !jobs.every(showsAsFailed))}
         groups={explanation?.local}
       />
       <AdviceList
@@ -82,13 +102,8 @@ function Build({ page: { id, name, build, jobs, explanation, commands } }: { rea
         </p>
         <Jobs node={id} name={name} jobs={slowestInOrder(criticalPath(jobs))} />
       </section>
-      <AllCompiles node={id} name={name} compiles={compiles} />
-      {links.length > 0 && (
-        <section class="card">
-          <h2>Slowest links</h2>
-          <Jobs node={id} name={name} jobs={slowest(links, LISTED)} />
-        </section>
-      )}
+      <AllCompiles node={id} name={name} jobs={compiles} />
+      <JobsCard title="Slowest links" node={id} name={name} jobs={slowest(links, LISTED)} />
     </>
   )
 }
@@ -154,9 +169,12 @@ function AdviceList({ title, node, advice, groups }: AdviceInit) {
 function JobLink({ node, job }: { readonly node: string; readonly job: JobStatus }) {
   const { subject } = job
   return (
-    <a href={linkOf(node, job)} title={subject}>
-      {subject.startsWith('/') ? shortFolder(subject) : subject}
-    </a>
+    <>
+      <a href={linkOf(node, job)} title={subject}>
+        {subject.startsWith('/') ? shortFolder(subject) : subject}
+      </a>
+      {showsAsFailed(job) && <span class="bad"> failed</span>}
+    </>
   )
 }
 
@@ -166,18 +184,26 @@ interface JobsInit {
   readonly jobs: readonly JobStatus[]
 }
 
-/** A searchable list of a build's compiles, slowest first and initially truncated. */
-function AllCompiles({ node, name, compiles }: Omit<JobsInit, 'jobs'> & { readonly compiles: readonly JobStatus[] }) {
+function JobsCard({ title, ...init }: JobsInit & { readonly title: string }) {
+  if (init.jobs.length === 0) return null
+  return (
+    <section class="card">
+      <h2>{title}</h2>
+      <Jobs {...init} />
+    </section>
+  )
+}
+
+/** A searchable list of a build's compiles, slowest first. */
+function AllCompiles({ jobs, ...init }: JobsInit) {
   const [sought, setSought] = useState('')
-  const [all, setAll] = useState(false)
-  if (compiles.length === 0) return null
-  const found = compiles.filter(({ subject }) => subject.includes(sought))
-  const shown = slowest(found, all ? found.length : LISTED)
+  if (jobs.length === 0) return null
+  const found = jobs.filter(({ subject }) => subject.includes(sought))
   return (
     <section class="card">
       <header class="row">
         <h2>Slowest files</h2>
-        {compiles.length > LISTED && (
+        {jobs.length > LISTED && (
           <input
             type="search"
             placeholder="Find a file"
@@ -187,39 +213,21 @@ function AllCompiles({ node, name, compiles }: Omit<JobsInit, 'jobs'> & { readon
           />
         )}
       </header>
-      {found.length === 0 ? <p class="muted">No matching files.</p> : null}
-      <Jobs node={node} name={name} jobs={shown} />
-      {shown.length < found.length && (
-        <button type="button" class="more" onClick={() => setAll(true)}>
-          Show all {found.length}
-        </button>
-      )}
+      {found.length === 0 && <p class="muted">No matching files.</p>}
+      <Jobs {...init} jobs={slowest(found, found.length)} />
     </section>
   )
 }
 
 function Jobs({ node, name, jobs }: JobsInit) {
-  if (jobs.length === 0) return null
-  return (
-    <table>
-      <thead>
-        <tr>
-          <th scope="col">File</th>
-          <th scope="col">Where</th>
-          <th scope="col">Duration</th>
-        </tr>
-      </thead>
-      <tbody>
-        {jobs.map((job) => (
-          <tr key={job.id}>
-            <th scope="row">
-              <JobLink node={node} job={job} />
-            </th>
-            <td class="files">{describePlace(job, name)}</td>
-            <td>{span(job.phases['totalMs'] ?? 0)}</td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  )
+  const rows = jobs.map((job) => (
+    <tr key={job.id}>
+      <th scope="row">
+        <JobLink node={node} job={job} />
+      </th>
+      <td class="files">{describePlace(job, name)}</td>
+      <td>{span(job.phases['totalMs'] ?? 0)}</td>
+    </tr>
+  ))
+  return <Table columns={['File', 'Where', 'Duration']} rows={rows} rowsShown={LISTED} />
 }

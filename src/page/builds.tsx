@@ -1,100 +1,115 @@
 import { PEERS_MAX } from '../base/limits/limits.ts'
-import { type BuildStatus, buildProgress } from '../status/history/builds.ts'
-import { countsByPlace, dayAndTime, savedTime, shortFolder, span } from './labels.ts'
+import { isMeshBuilds, type MeshBuilds } from '../status/activity.ts'
+import { type BuildStatus, buildProgress, resultOf } from '../status/history/builds.ts'
+import { type Kept, useFetched } from './hooks.ts'
+import { counted, countsByPlace, dayAndTime, durationOf, savedTime, shortFolder, span } from './labels.ts'
 import type { MeshView } from './store.ts'
+import { Table } from './table.tsx'
 
 const SHOWN = 20
 /** How many peers the list names for each build. A build's own page names all. */
 const PEERS_LISTED = 4
+/** A build with no reported end after this long is assumed to have been killed. */
+const DEAD_AFTER_MS = 6 * 3_600_000
 
-/** Lists the running builds with their progress, then the latest finished ones. */
-export function Builds({ mesh }: { readonly mesh: MeshView }) {
-  const all = [...mesh.activity.values()]
-    .flatMap(({ name, builds }) => builds.map((build) => ({ node: name, build })))
-    .sort((a, b) => b.build.startedAt - a.build.startedAt)
-  const running = all.filter(({ build }) => build.endedAt === null && mesh.now - build.startedAt < DEAD_AFTER_MS)
-  const ended = all.filter(({ build }) => build.endedAt !== null).slice(0, SHOWN)
+type MeshBuild = MeshBuilds[number]
+
+/** Lists the running builds with their progress, then the latest finished ones, or on request all that nodes list. */
+export function Builds({
+  mesh,
+  listsAll: [listsAll, setListsAll],
+}: {
+  readonly mesh: MeshView
+  readonly listsAll: Kept<boolean>
+}) {
+  const earlier = useFetched(listsAll ? '/builds' : undefined, isMeshBuilds) ?? []
+  const recent = [...mesh.activity.values()].flatMap(({ name, builds }) =>
+    builds.map((build) => ({ ...build, node: name })),
+  )
+  const byId = new Map(
+    [...earlier.filter(({ endedAt }) => endedAt !== null), ...recent].map((build) => [build.id, build]),
+  )
+  const all = [...byId.values()].sort((a, b) => b.startedAt - a.startedAt)
+  const running = all.filter(({ endedAt, startedAt }) => endedAt === null && mesh.now - startedAt < DEAD_AFTER_MS)
+  const ended = all.filter(({ endedAt }) => endedAt !== null).slice(0, listsAll ? undefined : SHOWN)
+  const silent = mesh.nodes.filter(({ id }) => !mesh.answered.has(id)).map(({ name }) => name)
   return (
     <section class="card" aria-labelledby="builds-title">
       <h2 id="builds-title">Builds</h2>
-      {running.map(({ node, build }) => (
-        <Running key={build.id} node={node} build={build} now={mesh.now} />
+      {running.map((build) => (
+        <Running key={build.id} build={build} now={mesh.now} />
       ))}
-      {all.length === 0 && (
+      {silent.length > 0 && (
         <p class="muted">
-          Nothing was built in the last hour. Start one with <code>hgbuild make</code>.
+          Builds may be missing, because{' '}
+          {silent.length > PEERS_LISTED ? `${silent.length} machines` : silent.join(', ')} did not answer.
         </p>
       )}
-      {ended.length > 0 && (
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Build</th>
-              <th scope="col" class="side">
-                Started
-              </th>
-              <th scope="col">Duration</th>
-              <th scope="col" class="side">
-                Compiles
-              </th>
-              <th scope="col">Where</th>
-              <th scope="col" class="side">
-                Saved
-              </th>
-            </tr>
-          </thead>
-          <tbody>
-            {ended.map(({ node, build }) => (
-              <tr key={build.id}>
-                <th scope="row">
-                  <a class="command" title={build.command} href={`#/builds/${build.id}`}>
-                    {build.command}
-                  </a>
-                  {build.exitCode !== 0 && (
-                    <span class="bad"> {build.exitCode === null ? 'interrupted' : 'failed'}</span>
-                  )}
-                  <small title={build.cwd}>
-                    {node}: {shortFolder(build.cwd)}
-                  </small>
-                </th>
-                <td class="side">{dayAndTime(build.startedAt)}</td>
-                <td>{span((build.endedAt ?? 0) - build.startedAt)}</td>
-                <td class="side">{build.compiles}</td>
-                <td>
-                  <Shares build={build} node={node} peersMax={PEERS_LISTED} />
-                </td>
-                <td class="side">{savedTime(build)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+      {all.length + silent.length === 0 && (
+        <p class="muted">
+          Nothing was built in the last {listsAll ? '30 days' : 'hour'}. Start one with <code>hgbuild make</code>.
+        </p>
       )}
+      <Table
+        columns={['Build', 'Started', 'Duration', 'Compiles', 'Where', 'Saved']}
+        side={['Started', 'Compiles', 'Saved']}
+        rows={ended.map((build) => <Ended key={build.id} build={build} />)}
+        rowsShown={ended.length}
+      />
+      <button type="button" class="more" aria-expanded={listsAll} onClick={() => setListsAll(!listsAll)}>
+        {listsAll ? 'Hide earlier builds' : 'Show earlier builds'}
+      </button>
     </section>
   )
 }
 
-/** A build with no reported end after this long is assumed to have been killed. */
-const DEAD_AFTER_MS = 6 * 3_600_000
+function BuildLink({ build: { id, command } }: { readonly build: BuildStatus }) {
+  return (
+    <a class="command" title={command} href={`#/builds/${id}`}>
+      {command}
+    </a>
+  )
+}
 
-function Running({ node, build, now }: { readonly node: string; readonly build: BuildStatus; readonly now: number }) {
+function Ended({ build }: { readonly build: MeshBuild }) {
+  const result = resultOf(build)
+  return (
+    <tr>
+      <th scope="row">
+        <BuildLink build={build} />
+        {result !== 'ok' && <span class="bad"> {result === 'unknown' ? 'result unknown' : result}</span>}
+        <small title={build.cwd}>
+          {build.node}: {shortFolder(build.cwd)}
+        </small>
+      </th>
+      <td class="side">{dayAndTime(build.startedAt)}</td>
+      <td>{durationOf(build)}</td>
+      <td class="side">{build.compiles}</td>
+      <td>
+        <Shares build={build} node={build.node} peersMax={PEERS_LISTED} />
+      </td>
+      <td class="side">{savedTime(build)}</td>
+    </tr>
+  )
+}
+
+function Running({ build, now }: { readonly build: MeshBuild; readonly now: number }) {
   const progress = buildProgress(build, now)
   return (
     <div class="under-way">
-      <a class="command" title={build.command} href={`#/builds/${build.id}`}>
-        {build.command}
-      </a>{' '}
+      <BuildLink build={build} />{' '}
       <span class="muted">
-        {node}: {shortFolder(build.cwd)}
+        {build.node}: {shortFolder(build.cwd)}
       </span>
       <div class="row">
         <progress aria-label={`Progress of ${build.command}`} {...(progress && { value: progress.share })} max={1} />
         <span>
-          {build.compiles}
-          {progress ? ` of ${progress.total}` : ''} compiles, {span(now - build.startedAt)}
+          {progress && `${build.compiles} of `}
+          {counted(progress?.total ?? build.compiles, 'compile')}, {span(now - build.startedAt)}
           {progress?.leftMs === undefined ? '' : `, about ${span(progress.leftMs)} left`}
         </span>
       </div>
-      <small>{countsByPlace(build, node, PEERS_LISTED)}</small>
+      <small>{countsByPlace(build, build.node, PEERS_LISTED)}</small>
     </div>
   )
 }
@@ -113,7 +128,7 @@ export function Shares({ build, node, peersMax = PEERS_MAX }: SharesInit) {
     <div class="shares">
       <div class="stack" aria-hidden="true">
         {Object.entries({ peer: remote, cache: cached, here }).map(([kind, count]) => (
-          <i key={kind} class={kind} style={{ width: `${(100 * count) / compiles}%` }} />
+          <i key={kind} style={{ background: `var(--${kind})`, width: `${(100 * count) / compiles}%` }} />
         ))}
       </div>
       <small>{countsByPlace(build, node, peersMax)}</small>

@@ -1,9 +1,11 @@
+import { shellLine } from '../base/data/shell-line.ts'
 import { isJobPage, type JobPage } from '../status/activity.ts'
-import { REMOTE_EXPLANATION, reasonsOfJob } from '../status/reasons.ts'
-import { useFetched } from './fetched.ts'
+import { REMOTE_EXPLANATION, reasonsOfJob, showsAsFailed } from '../status/reasons.ts'
+import { useFetched, useTitle } from './hooks.ts'
 import { dayAndTime, describePlace, span } from './labels.ts'
 import { Prose, Why } from './prose.tsx'
-import { useTitle } from './title.ts'
+import { lastSeen, type MeshView } from './store.ts'
+import { ShareCell } from './table.tsx'
 
 /** Phases that would round to 0 ms are hidden. */
 const SHOWN_MIN_MS = 0.5
@@ -22,17 +24,30 @@ const PHASES = [
   ['callMs', 'The build waited'],
 ] as const
 
-export function CompileView({ node, id }: { readonly node: string; readonly id: string }) {
+export function CompileView({
+  node,
+  id,
+  mesh,
+}: {
+  readonly node: string
+  readonly id: string
+  readonly mesh: MeshView
+}) {
   const page = useFetched(`/jobs/${node}/${id}`, isJobPage)
-  if (page.is === 'loading') return <p class="muted">Loading…</p>
-  if (page.is === 'missing' || page.value === null) return <p>This compile is no longer in the history.</p>
-  return <Compile page={page.value} />
+  if (page === undefined) return <p class="muted">Loading…</p>
+  if (page !== null) return <Compile page={page} />
+  const { name = '', jobs = [] } = lastSeen(mesh).find((each) => each.id === node) ?? {}
+  const job = jobs.find((each) => each.id === Number(id))
+  return job ? <Compile page={{ name, job, cwd: '', words: [] }} /> : <p>This compile is no longer in the history.</p>
 }
 
 function Compile({ page: { name, job, cwd, words } }: { readonly page: NonNullable<JobPage> }) {
   useTitle(job.subject)
   const total = job.phases['totalMs'] ?? 0
   const { local: here, missed: miss, noTree } = reasonsOfJob(job)
+  const phases = PHASES.map(([key, label]) => ({ label, ms: job.phases[key] ?? 0 })).filter(
+    ({ ms }) => ms >= SHOWN_MIN_MS,
+  )
   return (
     <>
       <p>
@@ -45,6 +60,7 @@ function Compile({ page: { name, job, cwd, words } }: { readonly page: NonNullab
         <p class="muted">
           {describePlace(job, name)}, {span(total)}, {dayAndTime(job.startedAt)}
         </p>
+        {showsAsFailed(job) && <p class="bad">It failed{job.exitCode ? ` with exit code ${job.exitCode}` : ''}.</p>}
         <ul class="advice">
           {job.peer !== null && <Reason title={`Why it ran on ${job.peer}`} why={REMOTE_EXPLANATION} />}
           {here && <Reason title={`Why it ran locally on ${name}`} {...here} />}
@@ -54,27 +70,20 @@ function Compile({ page: { name, job, cwd, words } }: { readonly page: NonNullab
         <table>
           <caption>Where the time went</caption>
           <tbody>
-            {PHASES.flatMap(([key, label]) => {
-              const ms = job.phases[key]
-              return ms === undefined || ms < SHOWN_MIN_MS
-                ? []
-                : [
-                    <tr key={key}>
-                      <th scope="row">{label}</th>
-                      <td>{span(ms)}</td>
-                      <td class="wide">
-                        <i class="phase" style={{ width: `${Math.min(100, (100 * ms) / Math.max(1, total))}%` }} />
-                      </td>
-                    </tr>,
-                  ]
-            })}
+            {phases.map(({ label, ms }) => (
+              <tr key={label}>
+                <th scope="row">{label}</th>
+                <td>{span(ms)}</td>
+                <ShareCell share={ms / Math.max(1, total)} />
+              </tr>
+            ))}
           </tbody>
         </table>
         {words.length > 0 && (
           <>
             <h2 class="next">Command</h2>
             <p class="muted">in {cwd}</p>
-            <pre>{words.join(' ')}</pre>
+            <pre>{shellLine(words, cwd)}</pre>
           </>
         )}
       </section>

@@ -8,7 +8,7 @@ import {
 } from '../status/explanation/explanation.ts'
 import { span } from './labels.ts'
 import { Prose } from './prose.tsx'
-import { ShortTable } from './short-table.tsx'
+import { ShareCell, Table } from './table.tsx'
 
 /** What `hg why` says about a build's time and its machines. */
 export function Explained({
@@ -33,9 +33,7 @@ export function Explained({
                 <th scope="row">{label}</th>
                 <td>{span(time[part])}</td>
                 <td>{percent(time[part] / wallMs)}</td>
-                <td class="wide">
-                  <i class="phase" style={{ width: `${(100 * time[part]) / wallMs}%` }} />
-                </td>
+                <ShareCell share={time[part] / wallMs} />
               </tr>
             ))}
           </tbody>
@@ -44,20 +42,9 @@ export function Explained({
       <section class="card">
         <h2>How busy the machines were</h2>
         {lookAhead && <Prose text={lookAheadText(lookAhead, span)} />}
-        <ShortTable
-          head={
-            <tr>
-              <th scope="col">Machine</th>
-              <th scope="col" class="side">
-                Slots
-              </th>
-              <th scope="col" class="side">
-                Compiles
-              </th>
-              <th scope="col">Busy</th>
-              <th scope="col">Why idle</th>
-            </tr>
-          }
+        <Table
+          columns={['Machine', 'Slots', 'Compiles', 'Busy', 'Why idle']}
+          side={['Slots', 'Compiles']}
           rows={machines.map(({ name, self, slots, compiles, busy, whyIdle }) => (
             <tr key={`${self} ${name}`}>
               <th scope="row">{name}</th>

@@ -1,6 +1,6 @@
 import { span } from './labels.ts'
-import { ShortTable } from './short-table.tsx'
 import type { MeshView } from './store.ts'
+import { Table } from './table.tsx'
 
 const CLIENTS_SHOWN = 4
 
@@ -23,15 +23,8 @@ export function Gains({ mesh }: { readonly mesh: MeshView }) {
       <p class="muted">
         In all, the cache saved {total('cache')} of CPU time, and peers saved {total('peer')}.
       </p>
-      <ShortTable
-        head={
-          <tr class="wraps">
-            <th scope="col">Machine</th>
-            <th scope="col">Saved by the cache</th>
-            <th scope="col">Saved by peers</th>
-            <th scope="col">Worked for others</th>
-          </tr>
-        }
+      <Table
+        columns={['Machine', 'Saved by the cache', 'Saved by peers', 'Worked for others']}
         rows={machines.map(({ id, name, cache, peer, givenMs, clients }) => (
           <tr key={id}>
             <th scope="row">{name}</th>

@@ -1,8 +1,8 @@
 import { isHeaderCostList } from '../status/header-listing.ts'
-import { useFetched } from './fetched.ts'
+import { useFetched } from './hooks.ts'
 import { shortFolder, span } from './labels.ts'
-import { ShortTable } from './short-table.tsx'
 import type { MeshView } from './store.ts'
+import { Table } from './table.tsx'
 
 const SHOWN = 50
 
@@ -10,7 +10,7 @@ const SHOWN = 50
 export function Headers({ mesh }: { readonly mesh: MeshView }) {
   const ends = [...mesh.activity.values()].flatMap(({ builds }) => builds.map(({ endedAt }) => endedAt ?? 0))
   const fetched = useFetched('/headers', isHeaderCostList, Math.max(0, ...ends))
-  const changed = fetched.is === 'there' ? fetched.value.filter(({ changes }) => changes > 0).slice(0, SHOWN) : []
+  const changed = (fetched ?? []).filter(({ changes }) => changes > 0).slice(0, SHOWN)
   if (changed.length === 0) return null
   return (
     <section class="card" aria-labelledby="headers-title">
@@ -18,17 +18,9 @@ export function Headers({ mesh }: { readonly mesh: MeshView }) {
       <p class="muted">
         <code>hg headers FILE</code> shows through which includes the sources reach one.
       </p>
-      <ShortTable
-        head={
-          <tr class="wraps">
-            <th scope="col">Header</th>
-            <th scope="col">Time spent</th>
-            <th scope="col" class="side">
-              Changes
-            </th>
-            <th scope="col">The next change</th>
-          </tr>
-        }
+      <Table
+        columns={['Header', 'Time spent', 'Changes', 'The next change']}
+        side={['Changes']}
         rows={changed.map(({ path, changes, spentMs, readersMs }) => (
           <tr key={path}>
             <th scope="row" title={path}>

@@ -21,9 +21,18 @@ export function span(ms: number): string {
 }
 
 /** The estimated time that a build was spared. Help that saved CPU time need not show in the build's duration. */
-export function savedTime({ savedMs, cached, remote, endedAt }: BuildStatus): string {
+export function savedTime({ savedMs, savedCpuMs = 0, endedAt }: BuildStatus): string {
   if (savedMs !== null) return `≈ ${span(savedMs)}`
-  return endedAt !== null && cached + remote > 0 ? 'only CPU time' : '–'
+  return endedAt !== null && savedCpuMs > 0 ? `${span(savedCpuMs)} of CPU time` : '–'
+}
+
+export function durationOf({ startedAt, endedAt, endUnknown }: BuildStatus): string {
+  return endedAt === null ? 'still running' : `${endUnknown ? 'at least ' : ''}${span(endedAt - startedAt)}`
+}
+
+/** Adds the end of a machine's id to its name, if another of `all` has that name too. */
+export function distinctName(id: string, name: string, all: Iterable<readonly [id: string, name: string]>): string {
+  return [...all].some(([other, same]) => same === name && other !== id) ? `${name} (${id.slice(-4)})` : name
 }
 
 /** `1 machine`, `2 machines`. */
@@ -81,6 +90,6 @@ export function capital(text: string): string {
 
 /** Shortens a path to its last two components. */
 export function shortFolder(path: string): string {
-  const parts = path.split('/').filter((part) => part !== '')
+  const parts = path.split(/[/\\]/).filter((part) => part !== '')
   return parts.length <= 2 ? path : `…/${parts.slice(-2).join('/')}`
 }

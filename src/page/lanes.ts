@@ -1,16 +1,15 @@
 import { ACTIVITY_SPAN_MS } from '../base/limits/limits.ts'
 import type { NodeActivity } from '../status/activity.ts'
+import type { WorkerStatus } from '../status/snapshot.ts'
 import { type Bar, endedBar, runningBars } from './bars.ts'
+import { distinctName } from './labels.ts'
 
 /** A bar with its row in its machine's lane. */
 export interface PlacedBar extends Bar {
   readonly row: number
 }
 
-export interface LaneMachine {
-  readonly name: string
-  readonly slots: number
-}
+type LaneMachine = Pick<WorkerStatus, 'id' | 'name' | 'slots'>
 
 /** Tolerance for clock differences: bars that overlap by less count as consecutive. */
 const SLACK_MS = 3
@@ -27,12 +26,13 @@ export class TimelineLanes {
   readonly #last = new Map<string, number>()
   /** The most slots that each machine has offered. */
   readonly #slots = new Map<string, number>()
+  readonly #names = new Map<string, string>()
 
   /** Places the new and running jobs. */
   add(activity: Iterable<NodeActivity>, now: number, machines: readonly LaneMachine[] = []): void {
-    for (const [name, slots] of slotsByName(machines))
-      this.#slots.set(name, Math.max(slots, this.#slots.get(name) ?? 0))
+    for (const { id, slots } of machines) this.#slots.set(id, Math.max(slots, this.#slots.get(id) ?? 0))
     const nodes = [...activity]
+    for (const { id, name } of [...nodes, ...machines]) this.#names.set(id, name)
     const earlier = [...this.#running]
     /** The row that a compile had in the previous update. */
     const rowBefore = ({ machine, label }: Bar): number | undefined => {
@@ -60,11 +60,19 @@ export class TimelineLanes {
     return [...ended, ...this.#running].filter((bar) => bar.to >= from && bar.from <= to)
   }
 
+  nameOf(machine: string): string {
+    return distinctName(machine, this.#names.get(machine) ?? machine, this.#names)
+  }
+
   #newlyEnded(node: NodeActivity): readonly Bar[] {
     const last = this.#last.get(node.id) ?? 0
     const first = node.jobs.findLastIndex(({ id = 0 }) => id <= last) + 1
     this.#last.set(node.id, node.jobs.at(-1)?.id ?? last)
-    return node.jobs.slice(first).map((job) => endedBar(node, job))
+    const jobs = node.jobs.slice(first)
+    // A worker may have left since.
+    for (const { peer, producerId } of jobs)
+      if (peer && producerId && !this.#names.has(producerId)) this.#names.set(producerId, peer)
+    return jobs.map((job) => endedBar(node, job))
   }
 
   /** Puts a compile in the place of the guess that it began as. Returns whether there was one. */
@@ -190,17 +198,10 @@ export function rowLayout(
   nodes: readonly LaneMachine[],
   bars: readonly Pick<PlacedBar, 'machine' | 'row'>[],
 ): RowLayout {
-  const rows = slotsByName(nodes.map(({ name, slots }) => ({ name, slots: Math.max(1, slots) })))
+  const rows = new Map(nodes.map(({ id, slots }) => [id, Math.max(1, slots)]))
   for (const { machine, row } of bars) rows.set(machine, Math.max(rows.get(machine) ?? 0, row + 1))
   const total = [...rows.values()].reduce((sum, count) => sum + count, 0)
   const rowHeight = Math.min(ROW_MAX, Math.max(ROW_MIN, Math.floor(ROWS_HEIGHT / Math.max(1, total))))
   const least = Math.ceil(NAME_HEIGHT / rowHeight)
-  return { rowHeight, rows: new Map([...rows].map(([name, count]) => [name, Math.max(least, count)])) }
-}
-
-/** Names may repeat. */
-function slotsByName(machines: readonly LaneMachine[]): Map<string, number> {
-  const sums = new Map<string, number>()
-  for (const { name, slots } of machines) sums.set(name, (sums.get(name) ?? 0) + slots)
-  return sums
+  return { rowHeight, rows: new Map([...rows].map(([id, count]) => [id, Math.max(least, count)])) }
 }

@@ -2,9 +2,9 @@ import { Fragment } from 'preact'
 import type { NodeActivity } from '../status/activity.ts'
 import { busySlots, jobsOn, unavailableLabel } from '../status/machine-jobs.ts'
 import type { WorkerStatus } from '../status/snapshot.ts'
-import { counted, dayAndTime, span } from './labels.ts'
-import { ShortTable } from './short-table.tsx'
+import { counted, dayAndTime, distinctName, span } from './labels.ts'
 import type { MeshView } from './store.ts'
+import { Table } from './table.tsx'
 
 /** The number of file names shown per machine. */
 const FILES_SHOWN = 3
@@ -13,26 +13,13 @@ const FILES_SHOWN = 3
 export function Machines({ mesh: { nodes, nearby, lost, activity } }: { readonly mesh: MeshView }) {
   const isUnusual = ({ self, failing, unavailable }: WorkerStatus) => Number(Boolean(self || failing || unavailable))
   const sorted = nodes.toSorted((a, b) => isUnusual(b) - isUnusual(a))
+  const names = new Map(nodes.map(({ id, name }) => [id, name]))
   return (
     <section class="card" aria-labelledby="details-title">
       <h2 id="details-title">Machines</h2>
-      <ShortTable
-        head={
-          <tr>
-            <th scope="col">Machine</th>
-            <th scope="col">Slots</th>
-            <th scope="col">Compiling</th>
-            <th scope="col" class="side">
-              Other load
-            </th>
-            <th scope="col" class="side">
-              Compilers
-            </th>
-            <th scope="col" class="side">
-              Up
-            </th>
-          </tr>
-        }
+      <Table
+        columns={['Machine', 'Slots', 'Compiling', 'Other load', 'Compilers', 'Up']}
+        side={['Other load', 'Compilers', 'Up']}
         rows={[
           ...lost.map(({ id, name, lostAt }) => (
             <tr key={id}>
@@ -45,7 +32,7 @@ export function Machines({ mesh: { nodes, nearby, lost, activity } }: { readonly
           ...sorted.map((node) => (
             <tr key={node.id}>
               <th scope="row">
-                {node.name}
+                {distinctName(node.id, node.name, names)}
                 <small>
                   {node.os} {node.arch}
                   {node.role === 'coordinator' ? ' · coordinator' : ''}
@@ -59,7 +46,7 @@ export function Machines({ mesh: { nodes, nearby, lost, activity } }: { readonly
                   (node.slots === 0 ? 'none offered' : `${busySlots(node, activity.values())} of ${node.slots} busy`))
                 )}
               </td>
-              <td class="files">{filesOn(node.name, activity.values())}</td>
+              <td class="files">{filesOn(node.id, activity.values())}</td>
               <td class="side">{node.load.toFixed(1)} cores</td>
               <td class="side compilers">
                 <Compilers toolchains={node.toolchains} />

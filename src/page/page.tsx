@@ -1,52 +1,32 @@
 import { render } from 'preact'
-import { useEffect, useRef, useState } from 'preact/hooks'
-import type { LiveNews } from '../status/live-feed.ts'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { busySlots } from '../status/machine-jobs.ts'
+import { isWorkerList } from '../status/snapshot.ts'
 import { BuildView } from './build-page.tsx'
 import { Builds } from './builds.tsx'
 import { CompileView } from './compile-page.tsx'
+import { type FeedState, followFeed } from './feed.ts'
 import { Gains } from './gains.tsx'
 import { Headers } from './headers.tsx'
+import { useFetched } from './hooks.ts'
 import { counted } from './labels.ts'
 import { Machines } from './machines.tsx'
-import { type MeshView, NOTHING_YET, withNews } from './store.ts'
-import { Timeline } from './timeline.tsx'
-import { withToken } from './token.ts'
-import { VisitorView } from './visitor.tsx'
+import { byMembership, type MeshView, NOTHING_YET, withNews } from './store.ts'
+import { type Section, Timeline } from './timeline.tsx'
 
 // The page that every node serves at `/`.
 
 function Page() {
   const [mesh, setMesh] = useState<MeshView>(NOTHING_YET)
-  const [connected, setConnected] = useState(true)
-  const [isRefused, setRefused] = useState(false)
+  const [state, setState] = useState<FeedState>('live')
   const [path, setPath] = useState(location.hash)
   const content = useRef<HTMLElement>(null)
   useEffect(() => {
-    const events = new EventSource(withToken('/events'))
-    events.onopen = () => setConnected(true)
-    events.onerror = () => {
-      setConnected(false)
-      if (events.readyState !== EventSource.CLOSED) return
-      // An EventSource does not tell the status that made it give up.
-      fetch(withToken('/jobs/0/0')).then(
-        ({ status }) => setRefused(status === 403),
-        () => undefined, // The node has stopped.
-      )
-    }
-    // The feed comes from the node that served this page, so it needs no validation.
-    events.onmessage = ({ data }: MessageEvent<string>) =>
-      setMesh((known) => withNews(known, JSON.parse(data) as LiveNews))
-    const moved = () => {
+    followFeed((news) => setMesh((known) => withNews(known, news)), setState)
+    addEventListener('hashchange', () => {
       setPath(location.hash)
-      scrollTo(0, 0)
-      content.current?.focus() // As if a new page had been loaded.
-    }
-    addEventListener('hashchange', moved)
-    return () => {
-      events.close()
-      removeEventListener('hashchange', moved)
-    }
+      content.current?.focus({ preventScroll: true }) // As if a new page had been loaded.
+    })
   }, [])
   const slots = mesh.nodes.reduce((sum, node) => sum + node.slots, 0)
   const running = mesh.nodes.reduce((sum, node) => sum + busySlots(node, mesh.activity.values()), 0)
@@ -56,45 +36,66 @@ function Page() {
         <a class="brand" href="#/">
           hybridgrid
         </a>
-        <span role="status">{connected || isRefused ? '' : 'The node is not responding. Reconnecting…'}</span>
-        {connected && (
+        <span role="status" class="bad">
+          {state === 'silent' ? 'The node is not responding. Reconnecting…' : ''}
+        </span>
+        {state === 'live' && (
           <span>
             {mesh.now === 0
               ? 'Loading…'
-              : `${counted(mesh.nodes.length, 'machine')}, ${running} of ${slots} slots busy`}
+              : `${counted(mesh.nodes.length, 'machine')}, ${running} of ${counted(slots, 'slot')} busy`}
             {mesh.lost.length > 0 && <span class="bad"> ({counted(mesh.lost.length, 'machine')} lost)</span>}
           </span>
         )}
       </header>
       <main ref={content} tabIndex={-1}>
-        {isRefused ? <VisitorView /> : <View mesh={mesh} path={path} />}
+        {state === 'refused' ? <VisitorView /> : <View mesh={mesh} path={path} />}
       </main>
     </>
   )
 }
 
-/** How often an open build page reloads while the build runs. */
-const BUILD_ASKED_MS = 5_000
-
 function View({ mesh, path }: { readonly mesh: MeshView; readonly path: string }) {
-  const [, kind, first, second] = /^#\/(builds|compiles)\/([\w-]+)(?:\/(\d+))?$/.exec(path) ?? []
-  if (kind === 'builds' && first !== undefined) {
-    const isRunning = [...mesh.activity.values()].some(({ builds }) =>
-      builds.some(({ id, endedAt }) => id === first && endedAt === null),
-    )
-    return <BuildView id={first} round={isRunning ? Math.floor(mesh.now / BUILD_ASKED_MS) : 0} />
-  }
-  if (kind === 'compiles' && first !== undefined && second !== undefined)
-    return <CompileView node={first} id={second} />
+  const [, kind, first = '', second] = /^#\/(builds|compiles)\/([\w-]+)(?:\/(\d+))?$/.exec(path) ?? []
+  // The overview comes back as it was left.
+  const section = useState<Section>()
+  const listsAllBuilds = useState(false)
+  const scrolled = useRef(0)
+  useLayoutEffect(() => {
+    scrollTo(0, kind === undefined ? scrolled.current : 0)
+  }, [path])
+  if (kind === 'builds') return <BuildView id={first} mesh={mesh} />
+  if (kind === 'compiles' && second !== undefined) return <CompileView node={first} id={second} mesh={mesh} />
   if (mesh.now === 0) return null
   return (
-    <>
+    <div
+      onClickCapture={() => {
+        scrolled.current = scrollY
+      }}
+    >
       <h1 class="hidden">Machines and builds</h1>
-      <Timeline mesh={mesh} />
+      <Timeline mesh={mesh} section={section} />
       <Machines mesh={mesh} />
-      <Builds mesh={mesh} />
+      <Builds mesh={mesh} listsAll={listsAllBuilds} />
       <Headers mesh={mesh} />
       <Gains mesh={mesh} />
+    </div>
+  )
+}
+
+/** What everybody but the node's user sees. */
+function VisitorView() {
+  const workers = useFetched('/workers', isWorkerList)
+  return (
+    <>
+      <section class="card">
+        <h1>Builds are private</h1>
+        <p>
+          Only the user who runs this node can see them. To open your own node’s page, follow the link that{' '}
+          <code>hybridgrid node status</code> prints.
+        </p>
+      </section>
+      {workers && <Machines mesh={{ ...NOTHING_YET, ...byMembership(workers) }} />}
     </>
   )
 }

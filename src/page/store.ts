@@ -14,25 +14,43 @@ export interface MeshView {
   readonly lost: readonly LostPeer[]
   /** By the id of the client node. */
   readonly activity: ReadonlyMap<string, NodeActivity>
+  /** The ids of the nodes that the last event has activity of. */
+  readonly answered: ReadonlySet<string>
 }
 
-export const NOTHING_YET: MeshView = { now: 0, nodes: [], nearby: [], lost: [], activity: new Map() }
+export const NOTHING_YET: MeshView = {
+  now: 0,
+  nodes: [],
+  nearby: [],
+  lost: [],
+  activity: new Map(),
+  answered: new Set(),
+}
 
 /** The most jobs kept per node: an hour of a large build. */
 const JOBS_MAX = 60_000
 
-/** Applies an event: new jobs are appended, all else is replaced. Jobs of departed nodes stay for an hour. */
+/** Applies an event: new jobs are appended, all else is replaced. The work of departed nodes stays for an hour. */
 export function withNews(mesh: MeshView, { now, nodes, lost, activity }: LiveNews): MeshView {
   const known = new Map(mesh.activity)
-  const heard = new Set(activity.map(({ id }) => id))
+  const answered = new Set(activity.map(({ id }) => id))
   for (const news of activity) known.set(news.id, merged(known.get(news.id), news))
   for (const [id, old] of known) {
-    if (heard.has(id)) continue
+    if (answered.has(id)) continue
+    const isMember = nodes.some((node) => node.id === id)
+    const builds = old.builds
+      .map((build) => (isMember || build.endedAt !== null ? build : { ...build, endedAt: old.now, endUnknown: true }))
+      .filter(({ endedAt }) => (endedAt ?? now) > now - ACTIVITY_SPAN_MS)
     const jobs = recent(old.jobs, now)
-    if (jobs.length > 0 || nodes.some((node) => node.id === id)) known.set(id, { ...old, running: [], jobs })
+    if (isMember || jobs.length + builds.length > 0) known.set(id, { ...old, running: [], jobs, builds })
     else known.delete(id)
   }
-  return { now, ...byMembership(nodes), lost, activity: known }
+  return { now, ...byMembership(nodes), lost, activity: known, answered }
+}
+
+/** What is still known of the nodes that no longer answer. */
+export function lastSeen({ activity, answered }: MeshView): readonly NodeActivity[] {
+  return [...activity.values()].filter(({ id }) => !answered.has(id))
 }
 
 function merged(old: NodeActivity | undefined, news: NodeActivity): NodeActivity {

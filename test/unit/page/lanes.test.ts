@@ -13,7 +13,7 @@ function job(id: number, from: number, to: number, facts: Partial<JobStatus> = {
 }
 
 function atWork(subject: string, runsMs: number, facts: Partial<Running> = {}): Running {
-  return { build: null, startedAt: 0, subject, peer: 'pi', runs: true, runsMs, ...facts }
+  return { build: null, startedAt: 0, subject, peer: 'pi', peerId: 'pi', runs: true, runsMs, ...facts }
 }
 
 function activity(now: number, jobs: readonly JobStatus[], running: readonly Running[] = []): NodeActivity {
@@ -27,15 +27,15 @@ test('a compile stands on the machine that did it, for as long as it was there',
     job(7, 1_000, 1_100, { phases: { totalMs: 100, remoteMs: 60 } }),
     job(8, 1_000, 1_100, { peer: null, reason: 'peers-busy', exitCode: 1, phases: { totalMs: 100, localMs: 90 } }),
   ]
-  const running = [atWork('b.c', 500, { peer: null }), atWork('c.c', 0, { runs: false })]
+  const running = [atWork('b.c', 500, { peer: null, peerId: undefined }), atWork('c.c', 0, { runs: false })]
   const node = activity(9_000, ended, running)
   const bars = [...ended.map((each) => endedBar(node, each)), ...runningBars(node)]
   assert.deepEqual(
     bars.map(({ machine, from, to, outcome, link }) => [machine, from, to, outcome, link]),
     [
       ['pi', 1_040, 1_100, 'peer', '#/compiles/me/7'],
-      ['desk', 1_010, 1_100, 'failed', '#/compiles/me/8'],
-      ['desk', 8_500, 9_000, 'running', undefined],
+      ['me', 1_010, 1_100, 'failed', '#/compiles/me/8'],
+      ['me', 8_500, 9_000, 'running', undefined],
     ],
   )
 })
@@ -67,7 +67,7 @@ test('a compile stays in its row when it ends, whatever ended before it', () => 
 
 test('compiles that wait at a worker take no more rows than it has slots', () => {
   const lanes = new TimelineLanes()
-  const machines = [{ name: 'pi', slots: 2 }]
+  const machines = [{ id: 'pi', name: 'pi', slots: 2 }]
   const running = [1, 2, 3, 4, 5].map((id) => atWork(`${id}.c`, 50))
   lanes.add([activity(50, [], running)], 50, machines)
   assert.deepEqual(placesOf(lanes.between(0, 50)), ['1.c pi 0', '2.c pi 1'])
@@ -108,4 +108,16 @@ test('a finished guess stays on the timeline until its build asks for it', () =>
   assert.deepEqual(shown(), ['1.c 0 guess', '2.c 1 guess', '3.c 0 guess'])
   lanes.add([activity(3_000, [job(1, 100, 1_050, { subject: '2.c' })])], 3_000)
   assert.deepEqual(shown(), ['1.c 0 guess', '3.c 0 guess', '2.c 1 peer'])
+})
+
+test('machines with one name have a lane each, also after they have left', () => {
+  const lanes = new TimelineLanes()
+  lanes.add(
+    [activity(200, [job(1, 0, 100, { producerId: 'id-1111' }), job(2, 0, 100, { producerId: 'id-2222' })])],
+    200,
+  )
+  assert.deepEqual(
+    lanes.between(0, 200).map(({ machine, row }) => `${lanes.nameOf(machine)} ${row}`),
+    ['pi (1111) 0', 'pi (2222) 0'],
+  )
 })
