@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { sha256 } from '../../src/base/data/digest.ts'
+import { programsMissing } from '../lab/support.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from './oracle/oracle-mesh.ts'
 
 const HGBUILD = join(import.meta.dirname, '../../bin/hgbuild')
@@ -131,6 +132,18 @@ describe('a test is compiled every time if', () => {
         assert.deepEqual(await compared(mesonTrial('gcc', flags), text), [COMPILED])
     })
   }
+})
+
+test("the projects that CMake's modules build are configure tests", { skip: programsMissing('cmake') }, async () => {
+  const [cwd, build] = [mkdtempSync(join(root, 'project-')), `random-${++serial}`]
+  const lines = ['cmake_minimum_required(VERSION 3.13)', 'project(a C)', 'include(CheckIPOSupported)']
+  writeFileSync(join(cwd, 'CMakeLists.txt'), [...lines, 'check_ipo_supported()\n'].join('\n'))
+  const env = { ...machineEnvironment(), ...mesh.env, PWD: cwd, HG_BUILD: build }
+  const { status, stderr } = spawnSync(HGBUILD, ['cmake', '-B', 'build'], { cwd, env, encoding: 'utf8' })
+  assert.equal(status, 0, stderr)
+  assert.ok(existsSync(join(cwd, 'build/CMakeFiles/_CMakeLTOTest-C/bin/boo')))
+  assert.match(stderr, /configure tests/)
+  assert.doesNotMatch(stderr, /\d compiles?\b/)
 })
 
 test("CMake's link runs again when a library has changed", async () => {

@@ -26,8 +26,9 @@ const SCRIPT_NAMES = [
   /\/(?:conftest(?:__|-\d+)|ztest\d+|objs\/autotest)\.\w+$/,
 ]
 
-/** Directories in which configure tests are compiled. */
-const TEST_FOLDER = /\/(CMakeFiles\/(CMakeTmp|CMakeScratch|ShowIncludes)|CMakeTmp|meson-private|config\.tests)(\/|$)/
+/** Directories in which configure tests are compiled. Some of CMake's modules build a test project in one of their own. */
+const TEST_FOLDER =
+  /\/(CMakeFiles\/(CMakeScratch|ShowIncludes|_CMakeLTOTest-\w+|FortranCInterface|hdf5)|CMakeTmp|meson-private|config\.tests)(\/|$)/
 
 /**
  * Whether a call is a configure script's feature test. These are tiny, run sequentially and depend on the local

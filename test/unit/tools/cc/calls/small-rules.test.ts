@@ -40,7 +40,9 @@ describe('a configure script', () => {
   for (const source of [...ASKS, ...MORE, ...BY_HAND]) {
     test(`asks with ${source}`, () => assert.equal(isConfigureTest(source, '/w'), true))
   }
-  for (const cwd of ['/b/CMakeFiles/CMakeScratch/TryCompile-x', '/b/meson-private', '/q/config.tests/sse2']) {
+  const OF_CMAKE = `CMakeTmp CMakeScratch/TryCompile-x _CMakeLTOTest-C/bin _CMakeLTOTest-CXX/bin FortranCInterface
+    FortranCInterface/VerifyCXX hdf5`.split(/\s+/)
+  for (const cwd of [...OF_CMAKE.map((name) => `/b/CMakeFiles/${name}`), '/b/meson-private', '/q/config.tests/sse2']) {
     test(`asks in ${cwd}`, () => assert.equal(isConfigureTest('src.c', cwd), true))
   }
   for (const [source, cwd] of [
@@ -55,6 +57,8 @@ describe('a configure script', () => {
     ['src/main.c', '/home/libconf.20240131'],
     ['ztest.c', '/w'],
     ['a.c', '/b/CMakeFiles/app.dir'],
+    ['a.c', '/b/CMakeFiles/hdf5.dir'],
+    ['a.c', '/b/hdf5'],
     ['a.c', '/b/my-meson-private'],
   ] as const) {
     test(`does not ask with ${source} in ${cwd}`, () => assert.equal(isConfigureTest(source, cwd), false))
