@@ -3,24 +3,19 @@ import { isProcessorName, matchOption, type OptionRow, optionTable, PROCESSOR_OP
 
 /** Options passed with `-Wa,`. A remote assembler may read only its own input. */
 const ASSEMBLER_ROWS: readonly OptionRow[] = [
-  {
-    value: 'none',
-    names: '--execstack --noexecstack --fatal-warnings --warn --no-warn -W',
-    means: { stage: 'compile', paths: 'none' },
-  },
-  { value: 'none', names: '--32 --64 --x32 --divide --relax --no-relax -L --keep-locals', means: { stage: 'compile' } },
-  { value: 'none', names: '--strip-local-absolute --reduce-memory-overheads', means: { stage: 'compile' } },
-  { value: 'none', names: '--compress-debug-sections --nocompress-debug-sections', means: { stage: 'compile' } },
-  { value: 'none', names: '--crel --no-crel --allow-experimental-crel', means: { stage: 'compile', paths: 'none' } },
-  { value: 'none', names: '--gsframe --gsframe=no --trap -EB -EL', means: { stage: 'compile' } },
-  { value: 'next', names: '--defsym', means: { stage: 'compile' } },
-  { value: 'glued', names: '-m', means: { stage: 'compile', paths: 'none', plain: true } },
-  { value: 'glued', names: PROCESSOR_OPTIONS, means: { stage: 'compile', paths: 'none', accepts: isProcessorName } },
-  { value: 'glued', names: '--gdwarf- -gdwarf- --size-check=', means: { stage: 'compile', plain: true } },
-  { value: 'glued', names: '--compress-debug-sections= --elf-stt-common=', means: { stage: 'compile', plain: true } },
-  { value: 'glued', names: '--generate-missing-build-notes= --hash-size=', means: { stage: 'compile', plain: true } },
-  { value: 'glued', names: '-a -o --MD --statistics', means: { local: 'extra-output' } },
-  { value: 'glued', names: '-I', means: { local: 'extra-input' } },
+  { none: '--execstack --noexecstack --fatal-warnings --warn --no-warn -W', stage: 'compile', paths: 'none' },
+  { none: '--32 --64 --x32 --divide --relax --no-relax -L --keep-locals', stage: 'compile' },
+  { none: '--strip-local-absolute --reduce-memory-overheads', stage: 'compile' },
+  { none: '--compress-debug-sections --nocompress-debug-sections', stage: 'compile' },
+  { none: '--crel --no-crel --allow-experimental-crel', stage: 'compile', paths: 'none' },
+  { none: '--gsframe --gsframe=no --trap -EB -EL', next: '--defsym', stage: 'compile' },
+  { glued: '-m', stage: 'compile', paths: 'none', plain: true },
+  { glued: PROCESSOR_OPTIONS, stage: 'compile', paths: 'none', accepts: isProcessorName },
+  { glued: '--gdwarf- -gdwarf- --size-check=', stage: 'compile', plain: true },
+  { glued: '--compress-debug-sections= --elf-stt-common=', stage: 'compile', plain: true },
+  { glued: '--generate-missing-build-notes= --hash-size=', stage: 'compile', plain: true },
+  { glued: '-a -o --MD --statistics', local: 'extra-output' },
+  { glued: '-I', local: 'extra-input' },
 ]
 
 const ASSEMBLER_OPTIONS = optionTable(ASSEMBLER_ROWS)

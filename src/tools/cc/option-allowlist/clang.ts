@@ -1,244 +1,122 @@
 import { isHarmlessLlvmOption, isPathFreeLlvmOption } from './inner-names.ts'
-import { type OptionRow, optionTable } from './option.ts'
+import { type OptionRow, optionTable, treeInOneCall } from './option.ts'
 import { SHARED_OPTIONS } from './shared.ts'
 import { UNSUPPORTED_OPTIONS } from './unsupported.ts'
 
+/** Their value is a list or a profile that the compiler reads. */
+const NAME_INPUTS = `
+-fsanitize-ignorelist= -fsanitize-blacklist=
+-fsanitize-system-ignorelist= -fsanitize-system-blacklist= -fexperimental-sanitize-metadata-ignorelist=
+-fsanitize-coverage-allowlist= -fsanitize-coverage-ignorelist=
+-fsanitize-coverage-whitelist= -fsanitize-coverage-blacklist= -fsanitize-coverage-blocklist=
+-fxray-always-instrument= -fxray-never-instrument= -fxray-attr-list=
+-frandomize-layout-seed-file= -fbasic-block-sections=list= -fprofile-list=
+-fprofile-instr-use= -fprofile-sample-use= --warning-suppression-mappings=
+`
+
 const CLANG_ROWS: readonly OptionRow[] = [
-  { value: 'none', names: '--help-hidden', means: { role: 'ask' } },
-  { value: 'glued', names: '--autocomplete=', means: { role: 'ask' } },
-  { value: 'none', names: '-MV', means: { role: 'dependencies' } },
+  { none: '--help-hidden', glued: '--autocomplete=', role: 'ask' },
+  { none: '-MV', role: 'dependencies' },
 
-  { value: 'either', names: '-cxx-isystem -isystem-after -stdlib++-isystem', means: { stage: 'preprocess' } },
-  { value: 'either', names: '-iframework -iwithsysroot -iframeworkwithsysroot', means: { stage: 'preprocess' } },
-  { value: 'either', names: '-ivfsoverlay', means: { stage: 'preprocess' } },
-  { value: 'none', names: '-nobuiltininc -nostdlibinc -ibuiltininc', means: { stage: 'preprocess', paths: 'none' } },
+  { either: '-cxx-isystem -isystem-after -stdlib++-isystem', stage: 'preprocess' },
+  { either: '-iframework -iwithsysroot -iframeworkwithsysroot -ivfsoverlay', stage: 'preprocess' },
+  { none: '-nobuiltininc -nostdlibinc -ibuiltininc', stage: 'preprocess', paths: 'none' },
 
-  { value: 'next', names: '-target -meabi -mthread-model', means: { stage: 'both', paths: 'none' } },
+  { next: '-target -meabi -mthread-model', stage: 'both', paths: 'none' },
+  { glued: '--target= -stdlib= -fclang-abi-compat= -fms-compatibility-version=', stage: 'both', paths: 'none' },
+  { next: '-fdebug-compilation-dir', stage: 'both' },
+  { glued: '-ffile-compilation-dir=', stage: 'both', paths: 'none' },
+  { glued: '-fcoverage-compilation-dir=', stage: 'both' },
+  { none: '-integrated-as -Qunused-arguments -Qn -Qy -no-cpp-precomp -dynamic', stage: 'both', paths: 'none' },
   {
-    value: 'glued',
-    names: '--target= -stdlib= -fclang-abi-compat= -fms-compatibility-version=',
-    means: { stage: 'both', paths: 'none' },
-  },
-  { value: 'next', names: '-fdebug-compilation-dir', means: { stage: 'both' } },
-  { value: 'glued', names: '-ffile-compilation-dir=', means: { stage: 'both', paths: 'none' } },
-  { value: 'glued', names: '-fcoverage-compilation-dir=', means: { stage: 'both' } },
-  {
-    value: 'none',
-    names: '-integrated-as -Qunused-arguments -Qn -Qy -no-cpp-precomp -dynamic',
-    means: { stage: 'both', paths: 'none' },
-  },
-  {
-    value: 'none',
-    names: '-enable-trivial-auto-var-init-zero-knowing-it-will-be-removed-from-clang',
-    means: { stage: 'both', paths: 'none', trait: 'one-call' },
+    none: '-enable-trivial-auto-var-init-zero-knowing-it-will-be-removed-from-clang',
+    stage: 'both',
+    paths: 'none',
+    trait: 'one-call',
   },
   // An external assembler is not part of the toolchain: it may differ on a peer, or change over time.
-  { value: 'none', names: '-no-integrated-as -fno-integrated-as', means: { local: 'host-specific' } },
-  { value: 'none', names: '-fno-integrated-objemitter', means: { local: 'host-specific' } },
-  {
-    value: 'none',
-    names: '--start-no-unused-arguments --end-no-unused-arguments',
-    means: { stage: 'both', paths: 'none' },
-  },
-  { value: 'none', names: '--no-default-config', means: { stage: 'both', paths: 'none' } },
+  { none: '-no-integrated-as -fno-integrated-as -fno-integrated-objemitter', local: 'host-specific' },
+  { none: '--start-no-unused-arguments --end-no-unused-arguments --no-default-config', stage: 'both', paths: 'none' },
   // clang does not read gcc's specs files. It only warns that the option is unused, once for the whole call.
-  {
-    value: 'glued',
-    names: '-specs= --specs=',
-    means: { stage: 'both', trait: 'one-call', needsTree: 'host-specific' },
-  },
+  { glued: '-specs= --specs=', ...treeInOneCall('host-specific') },
   // These select the gcc whose headers are used. Distributions set them in clang's configuration files.
-  { value: 'glued', names: '--gcc-triple=', means: { stage: 'preprocess', paths: 'none' } },
-  {
-    value: 'glued',
-    names: '--gcc-install-dir= --gcc-toolchain=',
-    means: { stage: 'preprocess', paths: 'system-headers' },
-  },
+  { glued: '--gcc-triple=', stage: 'preprocess', paths: 'none' },
+  { glued: '--gcc-install-dir= --gcc-toolchain=', stage: 'preprocess', paths: 'system-headers' },
   // The directory of the built-in headers and the sanitizers' ignore lists. Nix's wrapper sets it.
-  { value: 'next', names: '-resource-dir', means: { stage: 'preprocess' } },
-  { value: 'glued', names: '-resource-dir=', means: { stage: 'preprocess' } },
-  { value: 'glued', names: '-Rpass -Rno-pass', means: { stage: 'compile', plain: true } },
+  { next: '-resource-dir', glued: '-resource-dir=', stage: 'preprocess' },
+  { glued: '-Rpass -Rno-pass', stage: 'compile', plain: true },
 
-  { value: 'none', names: '-gline-tables-only -gmlt -gline-directives-only -gfull -gused', means: { stage: 'both' } },
-  { value: 'none', names: '-glldb -gsce -gdbx -gcodeview -ginline-line-tables', means: { stage: 'both' } },
-  { value: 'none', names: '-glldb3 -gsce3 -gdbx3 -fdebug-macro', means: { stage: 'both', trait: 'macro-debug' } },
-  { value: 'none', names: '-gembed-source', means: { stage: 'both', needsTree: 'extra-input' } },
-  {
-    value: 'none',
-    names: '-grecord-gcc-switches -grecord-command-line -frecord-command-line -gcodeview-command-line',
-    means: { stage: 'both', trait: 'one-call', needsTree: 'recorded-command-line' },
-  },
-  { value: 'glued', names: '-fembed-bitcode', means: { local: 'recorded-command-line' } },
+  { none: '-gline-tables-only -gmlt -gline-directives-only -gfull -gused', stage: 'both' },
+  { none: '-glldb -gsce -gdbx -gcodeview -ginline-line-tables', stage: 'both' },
+  { none: '-glldb3 -gsce3 -gdbx3 -fdebug-macro', stage: 'both', trait: 'macro-debug' },
+  { none: '-gembed-source', stage: 'both', needsTree: 'extra-input' },
+  { none: '-grecord-gcc-switches -grecord-command-line', ...treeInOneCall('recorded-command-line') },
+  { none: '-frecord-command-line -gcodeview-command-line', ...treeInOneCall('recorded-command-line') },
+  { glued: '-fembed-bitcode', local: 'recorded-command-line' },
 
-  {
-    value: 'next',
-    names: '-serialize-diagnostics --serialize-diagnostics',
-    means: { stage: 'both', trait: 'one-call', names: 'output', needsTree: 'extra-output' },
-  },
-  {
-    value: 'none',
-    names: '-fsave-optimization-record -fsave-optimization-record=yaml',
-    means: { stage: 'both', trait: 'one-call', writes: '.opt.yaml', needsTree: 'extra-output' },
-  },
-  {
-    value: 'glued',
-    names: '-foptimization-record-file=',
-    means: { stage: 'both', trait: 'one-call', names: 'output', needsTree: 'extra-output' },
-  },
-  { value: 'none', names: '-ftime-trace', means: { role: 'time-trace' } },
-  { value: 'glued', names: '-ftime-trace=', means: { role: 'time-trace' } },
-  {
-    value: 'glued',
-    names: '-ftime-trace-granularity=',
-    means: { stage: 'compile', trait: 'one-call', plain: true, needsTree: 'extra-output' },
-  },
-  { value: 'next', names: '-MJ', means: { local: 'extra-output' } },
-  { value: 'next', names: '-dependency-file -dependency-dot -module-dependency-dir', means: { local: 'extra-output' } },
-  { value: 'next', names: '-index-store-path -gen-cdb-fragment-path -dumpdir', means: { local: 'extra-output' } },
-  { value: 'next', names: '-Xanalyzer --analyzer-output -dsym-dir', means: { local: 'extra-output' } },
-  {
-    value: 'glued',
-    names: '--analyze -fproc-stat-report',
-    means: { local: 'extra-output' },
-  },
+  { next: '-serialize-diagnostics --serialize-diagnostics', names: 'output', ...treeInOneCall('extra-output') },
+  { none: '-fsave-optimization-record', writes: '.opt.yaml', ...treeInOneCall('extra-output') },
+  { none: '-fsave-optimization-record=yaml', writes: '.opt.yaml', ...treeInOneCall('extra-output') },
+  { glued: '-foptimization-record-file=', names: 'output', ...treeInOneCall('extra-output') },
+  { none: '-ftime-trace', glued: '-ftime-trace=', role: 'time-trace' },
+  { glued: '-ftime-trace-granularity=', stage: 'compile', trait: 'one-call', plain: true, needsTree: 'extra-output' },
+  { next: '-MJ -dependency-file -dependency-dot -module-dependency-dir', local: 'extra-output' },
+  { next: '-index-store-path -gen-cdb-fragment-path -dumpdir', local: 'extra-output' },
+  { next: '-Xanalyzer --analyzer-output -dsym-dir', glued: '--analyze -fproc-stat-report', local: 'extra-output' },
   // Written only after a crash, and a compile that fails on a peer is repeated locally.
-  {
-    value: 'glued',
-    names: '-fcrash-diagnostics-dir=',
-    means: { stage: 'both', paths: 'none', trait: 'one-call', needsTree: 'extra-output' },
-  },
-  { value: 'glued', names: '-gen-reproducer', means: { local: 'extra-output' } },
-  { value: 'none', names: '-emit-llvm', means: { stage: 'both', trait: 'one-call', needsTree: 'extra-output' } },
-  { value: 'none', names: '-emit-ast -emit-interface-stubs', means: { local: 'extra-output' } },
-  { value: 'glued', names: '-fdepfile-entry= -objcmt- -object', means: { local: 'extra-output' } },
-  { value: 'glued', names: '-fthin-link-bitcode= -foutput-class-dir=', means: { local: 'extra-output' } },
-  { value: 'glued', names: '-fdriver-only -fdebug-pass- -fhip-dump- -fopenmp-dump-', means: { local: 'extra-output' } },
+  { glued: '-fcrash-diagnostics-dir=', paths: 'none', ...treeInOneCall('extra-output') },
+  { glued: '-gen-reproducer', local: 'extra-output' },
+  { none: '-emit-llvm', ...treeInOneCall('extra-output') },
+  { none: '-emit-ast -emit-interface-stubs', glued: '-fdepfile-entry= -objcmt- -object', local: 'extra-output' },
+  { glued: '-fthin-link-bitcode= -foutput-class-dir=', local: 'extra-output' },
+  { glued: '-fdriver-only -fdebug-pass- -fhip-dump- -fopenmp-dump-', local: 'extra-output' },
 
-  { value: 'glued', names: '-fms-secure-hotpatch -fthinlto- -frewrite-map-file', means: { local: 'extra-input' } },
-  { value: 'glued', names: '-fapinotes -fswift-version-independent-apinotes', means: { local: 'extra-input' } },
-  { value: 'glued', names: '-fembed-offload-object= -fcompile-resource=', means: { local: 'extra-input' } },
-  { value: 'glued', names: '-fbootclasspath= -fclasspath= -fextdirs=', means: { local: 'extra-input' } },
-  { value: 'next', names: '-filelist -fintrinsic-modules-path', means: { local: 'extra-input' } },
-  ...[
-    '-fsanitize-ignorelist= -fsanitize-blacklist=',
-    '-fsanitize-system-ignorelist= -fsanitize-system-blacklist= -fexperimental-sanitize-metadata-ignorelist=',
-    '-fsanitize-coverage-allowlist= -fsanitize-coverage-ignorelist=',
-    '-fsanitize-coverage-whitelist= -fsanitize-coverage-blacklist= -fsanitize-coverage-blocklist=',
-    '-fxray-always-instrument= -fxray-never-instrument= -fxray-attr-list=',
-    '-frandomize-layout-seed-file= -fbasic-block-sections=list= -fprofile-list=',
-    '-fprofile-instr-use= -fprofile-sample-use= --warning-suppression-mappings=',
-  ].map(
-    (names): OptionRow => ({
-      value: 'glued',
-      names,
-      means: { stage: 'both', trait: 'one-call', names: 'input', needsTree: 'extra-input' },
-    }),
-  ),
-  { value: 'next', names: '-fopenmp-host-ir-file-path', means: { local: 'extra-input' } },
+  { glued: '-fms-secure-hotpatch -fthinlto- -frewrite-map-file', local: 'extra-input' },
+  { glued: '-fapinotes -fswift-version-independent-apinotes', local: 'extra-input' },
+  { glued: '-fembed-offload-object= -fcompile-resource=', local: 'extra-input' },
+  { glued: '-fbootclasspath= -fclasspath= -fextdirs=', local: 'extra-input' },
+  { next: '-filelist -fintrinsic-modules-path -fopenmp-host-ir-file-path', local: 'extra-input' },
+  { glued: NAME_INPUTS, names: 'input', ...treeInOneCall('extra-input') },
 
-  { value: 'none', names: '-fprofile-sample-accurate', means: { stage: 'both' } },
-  { value: 'glued', names: '-fpass-plugin=', means: { local: 'plugin' } },
-  { value: 'next', names: '-load -add-plugin -plugin', means: { local: 'plugin' } },
-  {
-    value: 'none',
-    names: '-fprofile-instr-generate -fcoverage-mapping -ftemporal-profile -forder-file-instrumentation',
-    means: { stage: 'both', trait: 'one-call', needsTree: 'profile' },
-  },
-  {
-    value: 'glued',
-    names: '-fprofile-instr-generate=',
-    means: { stage: 'both', trait: 'one-call', needsTree: 'profile' },
-  },
-  {
-    value: 'glued',
-    names: '-fcs-profile- -fmemory-profile -fcreate-profile -fcodegen-data',
-    means: { local: 'profile' },
-  },
-  {
-    value: 'next',
-    names: '-include-pch',
-    means: { stage: 'both', names: 'precompiled', needsTree: 'precompiled-header' },
-  },
+  { none: '-fprofile-sample-accurate', stage: 'both' },
+  { glued: '-fpass-plugin=', next: '-load -add-plugin -plugin', local: 'plugin' },
+  { none: '-fprofile-instr-generate -fcoverage-mapping', ...treeInOneCall('profile') },
+  { none: '-ftemporal-profile -forder-file-instrumentation', ...treeInOneCall('profile') },
+  { glued: '-fprofile-instr-generate=', ...treeInOneCall('profile') },
+  { glued: '-fcs-profile- -fmemory-profile -fcreate-profile -fcodegen-data', local: 'profile' },
+  { next: '-include-pch', stage: 'both', names: 'precompiled', needsTree: 'precompiled-header' },
   // The files that it compares are inputs already.
-  {
-    value: 'none',
-    names: '-fpch-validate-input-files-content',
-    means: { stage: 'both', needsTree: 'precompiled-header' },
-  },
-  { value: 'next', names: '-emit-pch', means: { local: 'precompiled-header' } },
-  { value: 'none', names: '-fmodule-output --precompile', means: { role: 'modules' } },
-  { value: 'none', names: '-fmodules-reduced-bmi -fexperimental-modules-reduced-bmi', means: { role: 'modules' } },
-  { value: 'glued', names: '-fmodule-output= -fmodule-file=', means: { role: 'modules' } },
-  { value: 'next', names: '-fmodules-user-build-path', means: { local: 'modules' } },
-  { value: 'glued', names: '-fbuiltin-module-map -fbuild-session -fno_modules-', means: { local: 'modules' } },
-  { value: 'none', names: '-fsystem-module -module-file-info', means: { local: 'modules' } },
-  {
-    value: 'none',
-    names: '-fforce-check-cxx20-modules-input-files',
-    means: { local: 'modules' },
-  },
-  {
-    value: 'none',
-    names: '-fvalidate-ast-input-files-content -fno_pch-validate-input-files-content',
-    means: { local: 'precompiled-header' },
-  },
+  { none: '-fpch-validate-input-files-content', stage: 'both', needsTree: 'precompiled-header' },
+  { next: '-emit-pch', local: 'precompiled-header' },
+  { none: '-fmodule-output --precompile', glued: '-fmodule-output= -fmodule-file=', role: 'modules' },
+  { none: '-fmodules-reduced-bmi -fexperimental-modules-reduced-bmi', role: 'modules' },
+  { next: '-fmodules-user-build-path', glued: '-fbuiltin-module-map -fbuild-session -fno_modules-', local: 'modules' },
+  { none: '-fsystem-module -module-file-info -fforce-check-cxx20-modules-input-files', local: 'modules' },
+  { none: '-fvalidate-ast-input-files-content -fno_pch-validate-input-files-content', local: 'precompiled-header' },
 
+  { glued: '--config --gcc-toolchain -gcc-toolchain -ccc- --driver-mode -working-directory', local: 'host-specific' },
+  { glued: '-multi-lib-config= -mzos-hlq- -mzos-sys-include=', local: 'host-specific' },
+  { next: '--config --gcc-toolchain -working-directory', local: 'host-specific' },
+  { glued: '-Xarch_ -Xopenmp-target -Xcuda- --offload -fsycl', local: 'several-architectures' },
+  { next: '-darwin-target-variant -darwin-target-variant-triple', local: 'several-architectures' },
+  { next: '-dylib_file', either: '-dylinker_install_name', glued: '-d', local: 'unknown-option' },
+  { next: '-Xclang', role: 'inner-args' },
+  // In a link-only command, clang warns that this option is unused.
   {
-    value: 'glued',
-    names: '--config --gcc-toolchain -gcc-toolchain -ccc- --driver-mode',
-    means: { local: 'host-specific' },
+    next: '-mllvm',
+    isPathFree: isPathFreeLlvmOption,
+    accepts: isHarmlessLlvmOption,
+    plain: true,
+    ...treeInOneCall('unknown-option'),
   },
-  { value: 'glued', names: '-working-directory', means: { local: 'host-specific' } },
-  { value: 'glued', names: '-multi-lib-config= -mzos-hlq- -mzos-sys-include=', means: { local: 'host-specific' } },
-  { value: 'next', names: '--config --gcc-toolchain -working-directory', means: { local: 'host-specific' } },
-  {
-    value: 'glued',
-    names: '-Xarch_ -Xopenmp-target -Xcuda- --offload -fsycl',
-    means: { local: 'several-architectures' },
-  },
-  {
-    value: 'next',
-    names: '-darwin-target-variant -darwin-target-variant-triple',
-    means: { local: 'several-architectures' },
-  },
-  { value: 'next', names: '-dylib_file', means: { local: 'unknown-option' } },
-  { value: 'either', names: '-dylinker_install_name', means: { local: 'unknown-option' } },
-  { value: 'glued', names: '-d', means: { local: 'unknown-option' } },
-  { value: 'next', names: '-Xclang', means: { role: 'inner-args' } },
-  {
-    value: 'next',
-    names: '-mllvm',
-    // In a link-only command, clang warns that this option is unused.
-    means: {
-      stage: 'both',
-      isPathFree: isPathFreeLlvmOption,
-      trait: 'one-call',
-      accepts: isHarmlessLlvmOption,
-      plain: true,
-      needsTree: 'unknown-option',
-    },
-  },
-  { value: 'next', names: '-mmlir', means: { local: 'unknown-option' } },
-  { value: 'glued', names: '-Xclang= -mllvm= -cc1 -ObjC', means: { local: 'unknown-option' } },
-  {
-    value: 'none',
-    names: '-frewrite-includes -frewrite-imports -fminimize-whitespace -fdirectives-only',
-    means: { local: 'unknown-option' },
-  },
-  {
-    value: 'none',
-    names: '-fkeep-system-includes -fuse-line-directives',
-    means: { local: 'unknown-option' },
-  },
+  { next: '-mmlir', glued: '-Xclang= -mllvm= -cc1 -ObjC', local: 'unknown-option' },
+  { none: '-frewrite-includes -frewrite-imports -fminimize-whitespace -fdirectives-only', local: 'unknown-option' },
+  { none: '-fkeep-system-includes -fuse-line-directives', local: 'unknown-option' },
 
-  { value: 'glued', names: '-rtlib= --rtlib= -unwindlib= --unwindlib= --ld-path=', means: { stage: 'link' } },
-  {
-    value: 'next',
-    names: '-framework -install_name -compatibility_version -current_version',
-    means: { stage: 'link' },
-  },
-  { value: 'none', names: '-headerpad_max_install_names -dead_strip', means: { stage: 'link' } },
-  { value: 'none', names: '-dynamiclib -bundle', means: { stage: 'link', trait: 'one-call' } },
+  { glued: '-rtlib= --rtlib= -unwindlib= --unwindlib= --ld-path=', stage: 'link' },
+  { next: '-framework -install_name -compatibility_version -current_version', stage: 'link' },
+  { none: '-headerpad_max_install_names -dead_strip', stage: 'link' },
+  { none: '-dynamiclib -bundle', stage: 'link', trait: 'one-call' },
 ]
 
 /** The option table for clang: the shared options plus those specific to clang. */

@@ -1,93 +1,62 @@
-import { type OptionRow, optionTable } from './option.ts'
+import { type OptionRow, optionTable, treeInOneCall } from './option.ts'
 import { SHARED_OPTIONS } from './shared.ts'
 import { UNSUPPORTED_OPTIONS } from './unsupported.ts'
 
 const GCC_ROWS: readonly OptionRow[] = [
-  { value: 'either', names: '-A', means: { stage: 'macro' } },
-  { value: 'either', names: '-imultilib -imultiarch', means: { stage: 'preprocess' } },
+  { either: '-A', stage: 'macro' },
+  { either: '-imultilib -imultiarch', stage: 'preprocess' },
   // Unlike clang, gcc does not name anything after the source's inode.
-  { value: 'none', names: '-fopenmp', means: { stage: 'both', paths: 'none' } },
+  { none: '-fopenmp', stage: 'both', paths: 'none' },
 
-  { value: 'none', names: '-gas-loc-support -gas-locview-support -gdescribe-dies', means: { stage: 'both' } },
-  { value: 'none', names: '-ginline-points -gstatement-frontiers -gvariable-location-views', means: { stage: 'both' } },
-  { value: 'none', names: '-ginternal-reset-location-views -grecord-gcc-switches', means: { stage: 'both' } },
-  { value: 'none', names: '-gstabs3 -gxcoff3 -gvms3', means: { stage: 'both', trait: 'macro-debug' } },
-  { value: 'none', names: '-gtoggle', means: { local: 'host-specific' } },
-  { value: 'glued', names: '-fdisable- -fenable-', means: { stage: 'both', plain: true } },
+  { none: '-gas-loc-support -gas-locview-support -gdescribe-dies', stage: 'both' },
+  { none: '-ginline-points -gstatement-frontiers -gvariable-location-views', stage: 'both' },
+  { none: '-ginternal-reset-location-views -grecord-gcc-switches', stage: 'both' },
+  { none: '-gstabs3 -gxcoff3 -gvms3', stage: 'both', trait: 'macro-debug' },
+  { none: '-gtoggle', local: 'host-specific' },
+  { glued: '-fdisable- -fenable-', stage: 'both', plain: true },
   // Only recorded, for the link. The driver itself gives it to the LTO partitions of a program that links libm.
-  { value: 'glued', names: '-foffload-options=', means: { stage: 'both', trait: 'one-call', plain: true } },
+  { glued: '-foffload-options=', stage: 'both', trait: 'one-call', plain: true },
 
-  { value: 'none', names: '-fcallgraph-info -fcallgraph-info=su', means: { stage: 'compile', writes: '.ci' } },
-  {
-    value: 'none',
-    names: '-fcallgraph-info=da -fcallgraph-info=su,da -fcallgraph-info=da,su',
-    means: { stage: 'compile', writes: '.ci' },
-  },
-  { value: 'glued', names: '-fcallgraph-info=', means: { local: 'extra-output' } },
-  {
-    value: 'none',
-    names: '-fopt-info -fopt-info-all -fopt-info-optimized -fopt-info-missed -fopt-info-note',
-    means: { stage: 'both', needsTree: 'extra-output' },
-  },
-  {
-    value: 'none',
-    names: '-fopt-info-vec -fopt-info-vec-optimized -fopt-info-vec-missed -fopt-info-vec-all',
-    means: { stage: 'both', needsTree: 'extra-output' },
-  },
-  {
-    value: 'none',
-    names: '-fopt-info-inline -fopt-info-inline-optimized -fopt-info-inline-missed -fopt-info-loop',
-    means: { stage: 'both', needsTree: 'extra-output' },
-  },
+  { none: '-fcallgraph-info -fcallgraph-info=su', stage: 'compile', writes: '.ci' },
+  { none: '-fcallgraph-info=da -fcallgraph-info=su,da -fcallgraph-info=da,su', stage: 'compile', writes: '.ci' },
+  { glued: '-fcallgraph-info=', local: 'extra-output' },
+  { none: '-fopt-info -fopt-info-all -fopt-info-optimized', stage: 'both', needsTree: 'extra-output' },
+  { none: '-fopt-info-missed -fopt-info-note', stage: 'both', needsTree: 'extra-output' },
+  { none: '-fopt-info-vec -fopt-info-vec-optimized', stage: 'both', needsTree: 'extra-output' },
+  { none: '-fopt-info-vec-missed -fopt-info-vec-all', stage: 'both', needsTree: 'extra-output' },
+  { none: '-fopt-info-inline -fopt-info-inline-optimized', stage: 'both', needsTree: 'extra-output' },
+  { none: '-fopt-info-inline-missed -fopt-info-loop', stage: 'both', needsTree: 'extra-output' },
   // Each letter after it selects a dump, even in `-dynamic`.
-  { value: 'glued', names: '-d', means: { local: 'extra-output' } },
-  { value: 'none', names: '-frepo -Q -fstats -gen-decls', means: { local: 'extra-output' } },
-  {
-    value: 'next',
-    names: '-aux-info',
-    means: { stage: 'compile', trait: 'one-call', names: 'output', needsTree: 'extra-output' },
-  },
-  { value: 'glued', names: '-aux-info= -time= -fself-test=', means: { local: 'extra-output' } },
-  { value: 'next', names: '-dumpbase -dumpbase-ext -dumpdir --dump', means: { local: 'extra-output' } },
-  { value: 'next', names: '--dumpbase --dumpbase-ext --dumpdir', means: { local: 'extra-output' } },
-  { value: 'glued', names: '-fpre-ipa-mem-report -fpost-ipa-mem-report', means: { local: 'extra-output' } },
-  { value: 'glued', names: '-fdiagnostics-set-output= -fdiagnostics-add-output=', means: { local: 'extra-output' } },
-  { value: 'none', names: '-fvtv-counts -fvtv-debug -fdbg-cnt-list', means: { local: 'extra-output' } },
-  { value: 'glued', names: '-mdump-tune-features -mlog=', means: { local: 'extra-output' } },
-  { value: 'glued', names: '-fsearch-include-path', means: { local: 'extra-input' } },
+  { glued: '-d', local: 'extra-output' },
+  { none: '-frepo -Q -fstats -gen-decls', local: 'extra-output' },
+  { next: '-aux-info', stage: 'compile', trait: 'one-call', names: 'output', needsTree: 'extra-output' },
+  { glued: '-aux-info= -time= -fself-test=', next: '-dumpbase -dumpbase-ext -dumpdir --dump', local: 'extra-output' },
+  { next: '--dumpbase --dumpbase-ext --dumpdir', local: 'extra-output' },
+  { glued: '-fpre-ipa-mem-report -fpost-ipa-mem-report', local: 'extra-output' },
+  { glued: '-fdiagnostics-set-output= -fdiagnostics-add-output=', local: 'extra-output' },
+  { none: '-fvtv-counts -fvtv-debug -fdbg-cnt-list', glued: '-mdump-tune-features -mlog=', local: 'extra-output' },
+  { glued: '-fsearch-include-path', local: 'extra-input' },
   // Resolves the paths that it maps, also those in `#line`, which are not part of an input tree.
-  { value: 'none', names: '-fcanon-prefix-map', means: { local: 'host-specific' } },
+  { none: '-fcanon-prefix-map', local: 'host-specific' },
 
-  {
-    value: 'none',
-    names: '-fvpt -fprofile-reorder-functions -fprofile-partial-training -fprofile-info-section',
-    means: { stage: 'both', trait: 'one-call', needsTree: 'profile' },
-  },
-  {
-    value: 'glued',
-    names: '-fprofile-reproducible= -fprofile-update=prefer-atomic',
-    means: { stage: 'both', trait: 'one-call', needsTree: 'profile' },
-  },
-  {
-    value: 'none',
-    names: '-fcondition-coverage -fpath-coverage',
-    means: { stage: 'both', trait: 'one-call', writes: '.gcno', needsTree: 'profile' },
-  },
+  { none: '-fvpt -fprofile-reorder-functions', ...treeInOneCall('profile') },
+  { none: '-fprofile-partial-training -fprofile-info-section', ...treeInOneCall('profile') },
+  { glued: '-fprofile-reproducible= -fprofile-update=prefer-atomic', ...treeInOneCall('profile') },
+  { none: '-fcondition-coverage -fpath-coverage', writes: '.gcno', ...treeInOneCall('profile') },
   // Only affects `-E`, but Meson passes it to every compile that uses a precompiled header.
-  { value: 'none', names: '-fpch-preprocess', means: { stage: 'both', needsTree: 'precompiled-header' } },
-  { value: 'either', names: '-iplugindir=', means: { local: 'plugin' } },
-  { value: 'none', names: '-fmodules-ts -fmodules -fdeps-format=p1689r5', means: { role: 'modules' } },
-  { value: 'glued', names: '-fmodule-mapper= -fdeps-file= -fdeps-target=', means: { role: 'modules' } },
-  { value: 'glued', names: '-fdeps- -flang-info-', means: { local: 'modules' } },
-  { value: 'none', names: '-fpreprocessed', means: { stage: 'compile', trait: 'preprocessed-input' } },
-  { value: 'none', names: '-fdirectives-only -fdebug-cpp', means: { local: 'unknown-option' } },
-  { value: 'none', names: '-fno-directives-only', means: { local: 'unknown-option' } },
-  { value: 'none', names: '-traditional -no-integrated-cpp', means: { local: 'unknown-option' } },
-  { value: 'glued', names: '--completion= -fhelp=', means: { role: 'ask' } },
-  { value: 'none', names: '-fhelp -ftarget-help -fversion', means: { role: 'ask' } },
+  { none: '-fpch-preprocess', stage: 'both', needsTree: 'precompiled-header' },
+  { either: '-iplugindir=', local: 'plugin' },
+  { none: '-fmodules-ts -fmodules -fdeps-format=p1689r5', role: 'modules' },
+  { glued: '-fmodule-mapper= -fdeps-file= -fdeps-target=', role: 'modules' },
+  { glued: '-fdeps- -flang-info-', local: 'modules' },
+  { none: '-fpreprocessed', stage: 'compile', trait: 'preprocessed-input' },
+  { none: '-fdirectives-only -fdebug-cpp', local: 'unknown-option' },
+  { none: '-fno-directives-only', local: 'unknown-option' },
+  { none: '-traditional -no-integrated-cpp', local: 'unknown-option' },
+  { glued: '--completion= -fhelp=', none: '-fhelp -ftarget-help -fversion', role: 'ask' },
 
   // The linker's -soname.
-  { value: 'either', names: '-h', means: { stage: 'link' } },
+  { either: '-h', stage: 'link' },
 ]
 
 /** The option table for gcc: the shared options plus those specific to gcc. */

@@ -1,5 +1,5 @@
 import { LLVM_SWITCHES } from './llvm-switches.ts'
-import { matchOption, optionTable } from './option.ts'
+import { matchOption, optionTable, treeInOneCall } from './option.ts'
 
 /**
  * Options for clang's front end (`-Xclang`) and for LLVM (`-mllvm`) that only affect code generation. Hundreds of
@@ -9,32 +9,20 @@ import { matchOption, optionTable } from './option.ts'
 /** The allowed options of a single `-Xclang` that the driver does not have; `forwardedStage` judges the others. */
 export const FRONTEND_OPTIONS = optionTable([
   {
-    value: 'none',
-    names: `-disable-O0-optnone -disable-lifetime-markers -disable-noundef-analysis -enable-noundef-analysis
+    none: `-disable-O0-optnone -disable-lifetime-markers -disable-noundef-analysis -enable-noundef-analysis
       -disable-red-zone -fmerge-functions -vectorize-loops -vectorize-slp -no-opaque-pointers -opaque-pointers
       -debug-info-kind=constructor -debug-info-kind=limited -fexperimental-assignment-tracking=disabled`,
-    means: { stage: 'both', needsTree: 'unknown-option' },
+    stage: 'both',
+    needsTree: 'unknown-option',
   },
-  { value: 'none', names: '-fuse-ctor-homing', means: { stage: 'both', paths: 'none', needsTree: 'unknown-option' } },
+  { none: '-fuse-ctor-homing', stage: 'both', paths: 'none', needsTree: 'unknown-option' },
   // CMake selects the runtime library and the debug format for MSVC targets with these.
-  { value: 'glued', names: '--dependent-lib=', means: { stage: 'both', paths: 'none' } },
-  { value: 'none', names: '-flto-visibility-public-std', means: { stage: 'both' } },
-  {
-    value: 'none',
-    names: '-gcodeview',
-    means: { stage: 'both', trait: 'one-call', needsTree: 'recorded-command-line' },
-  },
+  { glued: '--dependent-lib=', stage: 'both', paths: 'none' },
+  { none: '-flto-visibility-public-std', stage: 'both' },
+  { none: '-gcodeview', ...treeInOneCall('recorded-command-line') },
   // A directory below the sysroot. Emscripten passes it.
-  {
-    value: 'glued',
-    names: '-iwithsysroot/',
-    means: { stage: 'both', paths: 'none', trait: 'one-call', needsTree: 'unknown-option' },
-  },
-  {
-    value: 'glued',
-    names: '--warning-suppression-mappings=',
-    means: { stage: 'both', trait: 'one-call', names: 'input', needsTree: 'extra-input' },
-  },
+  { glued: '-iwithsysroot/', paths: 'none', ...treeInOneCall('unknown-option') },
+  { glued: '--warning-suppression-mappings=', names: 'input', ...treeInOneCall('extra-input') },
 ])
 
 /** Whether an option is one of those that every build of clang understands, also for preprocessed source. */

@@ -1,11 +1,17 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import type { OptionStage, OptionTrait, PathUse } from '../calls/invocation.ts'
 
-/**
- * Where an option's value is: `none` has no value, `next` is the next argument, `glued` is joined to the name (and may
- * be empty), `either` is joined or else the next argument. A trailing `=` is part of the name.
- */
-export type ValuePosition = 'none' | 'next' | 'glued' | 'either'
+/** Space-separated names of options, by where their value is. A trailing `=` is part of the name. */
+interface OptionNames {
+  /** It is joined to the name, and may be empty. */
+  readonly glued?: string
+  /** It is joined, or else the next argument. */
+  readonly either?: string
+  /** They have none. */
+  readonly none?: string
+  /** It is the next argument. */
+  readonly next?: string
+}
 
 /** Options that the command-line parser handles itself. All others are only described by the tables. */
 export type OptionRole =
@@ -51,12 +57,8 @@ export type OptionMeaning =
 /** The values that an option allows. A `PathUse` overrides that of the option's row. */
 export type KnownNames = ReadonlyMap<string, PathUse | undefined>
 
-/** One row of an option table: space-separated names that share a value syntax and a meaning. */
-export interface OptionRow {
-  readonly value: ValuePosition
-  readonly names: string
-  readonly means: OptionMeaning
-}
+/** One row of an option table: options that share a meaning. */
+export type OptionRow = OptionNames & OptionMeaning
 
 /** One option found on a command line. */
 export interface OptionMatch {
@@ -69,7 +71,7 @@ export interface OptionMatch {
 
 interface Entry {
   readonly name: string
-  readonly value: ValuePosition
+  readonly value: keyof OptionNames
   readonly meaning: OptionMeaning
 }
 
@@ -86,16 +88,19 @@ const UNLISTED_IN_TESTS = process.env['HG_UNLISTED_OPTIONS']?.match(/\S+/g) ?? [
 /** Builds an option table. A later row overrides an earlier one with the same name. */
 export function optionTable(...tables: readonly (readonly OptionRow[])[]): OptionTable {
   const whole = new Map<string, Entry>()
-  const glued = new Map<string, Entry>()
-  for (const { value, names, means } of tables.flat()) {
-    for (const name of names.trim().split(/\s+/)) {
-      if ('stage' in means && UNLISTED_IN_TESTS.some((start) => name.startsWith(start))) continue
-      const entry = { name, value, meaning: means }
-      whole.set(name, entry)
-      if (value === 'glued' || value === 'either') glued.set(name, entry)
+  const joined = new Map<string, Entry>()
+  for (const { glued, either, none, next, ...meaning } of tables.flat()) {
+    const names = { glued, either, none, next }
+    for (const value of ['glued', 'either', 'none', 'next'] as const) {
+      for (const name of names[value]?.match(/\S+/g) ?? []) {
+        if ('stage' in meaning && UNLISTED_IN_TESTS.some((start) => name.startsWith(start))) continue
+        const entry = { name, value, meaning }
+        whole.set(name, entry)
+        if (value === 'glued' || value === 'either') joined.set(name, entry)
+      }
     }
   }
-  const longestFirst = [...glued.values()].sort((a, b) => b.name.length - a.name.length)
+  const longestFirst = [...joined.values()].sort((a, b) => b.name.length - a.name.length)
   const beginnings = Map.groupBy(longestFirst, ({ name }) => name.slice(0, 2))
   return { whole, beginnings }
 }
@@ -135,6 +140,11 @@ export function pathUseOf({ meaning, value = '' }: OptionMatch): PathUse | undef
 function listedName(known: KnownNames, value: string): string {
   const name = value.slice(0, value.indexOf('=') + 1) || value
   return name.startsWith('no-') && !known.has(name) ? name.slice(3) : name
+}
+
+/** The meaning of an option that needs an input tree for this reason, and its compile and link in one call. */
+export function treeInOneCall(needsTree: LocalReason) {
+  return { stage: 'both', trait: 'one-call', needsTree } as const
 }
 
 /** Options that name a processor, an architecture or a floating-point unit. */

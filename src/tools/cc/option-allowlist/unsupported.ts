@@ -73,6 +73,6 @@ const OTHERS = `
  * linker. The rest are rare spellings, such as `--debug` for `-g`, of options that other code looks for by name.
  */
 export const UNSUPPORTED_OPTIONS: readonly OptionRow[] = [
-  { value: 'next', names: WITH_SEPARATE_VALUE, means: { local: 'unknown-option' } },
-  { value: 'none', names: OTHERS, means: { local: 'unknown-option' } },
+  { next: WITH_SEPARATE_VALUE, local: 'unknown-option' },
+  { none: OTHERS, local: 'unknown-option' },
 ]
