@@ -35,7 +35,7 @@ export function namesFamilies(text: string): boolean {
 export const familiesByTraits: Rule = ({ path, text }) =>
   path.startsWith('src/tools/cc/families/') || path in FAMILY_EXCEPTIONS || !namesFamilies(text)
     ? []
-    : [`${path}: tells gcc from clang by name; ask a trait of src/tools/cc/families/family.ts`]
+    : [`${path}: tells gcc from clang by name; ask a trait of src/tools/cc/families/families.ts`]
 
 /** These read the commands in build files, or adapt a compile to a system without namespaces. */
 const READERS_OF_OPTIONS = [
