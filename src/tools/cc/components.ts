@@ -6,7 +6,7 @@ import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
 import type { Tolerance } from './calls/invocation.ts'
 import type { FileReader } from './calls/local-files.ts'
 import type { DriverQueries } from './compatible/driver-queries.ts'
-import type { QualifiedCompilers } from './compatible/qualified-compilers.ts'
+import type { Qualifications } from './compatible/qualifications.ts'
 import type { GroupVerdicts } from './grouped/group-verdicts.ts'
 import type { PreprocessorGroups } from './grouped/preprocessor-groups.ts'
 import type { IncrementalComponents } from './incremental/components.ts'
@@ -29,8 +29,8 @@ import type { NativeTuning } from './toolchain/native-tuning.ts'
 export interface CompatibleComponents {
   /** Whether builds use them unless they say otherwise. */
   readonly byDefault: boolean
-  readonly compilers: QualifiedCompilers
-  readonly drivers: Pick<DriverQueries, 'defaults'>
+  readonly compilers: Pick<Qualifications, 'noteUse' | 'qualified' | 'whenQualified'> & { readonly isProbing?: boolean }
+  readonly drivers: DriverQueries
   readonly ledger: CompatibleLedger
 }
 

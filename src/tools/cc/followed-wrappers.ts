@@ -1,15 +1,12 @@
 import { basename, isAbsolute } from 'node:path'
 import { announcedReason } from '../../action/local-reason.ts'
-import type { Clock } from '../../base/clock.ts'
 import { CALL_VARIABLE, LIBRARY_VARIABLE } from '../../base/launcher/launcher-constants.ts'
 import { isOtherTool, toolOf } from '../../base/programs/tool-names.ts'
 import { TOOL_PROGRAMS } from '../../base/programs/tool-programs.ts'
-import type { Random } from '../../base/random.ts'
 import type { Finished } from '../../contract/action.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { LauncherConnection } from '../../execution/calls/launcher-connection.ts'
-import type { PendingOutputs } from '../../execution/serving/pending-outputs.ts'
-import type { PathTable } from '../../inputs/path-table.ts'
+import type { ToolComponents } from '../../execution/planning/components.ts'
 import { disk } from '../../inputs/reads.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
 import { loaderOf, SANITIZER_RUNTIME } from '../../toolchain/program-loader.ts'
@@ -19,12 +16,7 @@ import { gccStylePaths } from '../shared/named-paths.ts'
 import { parseCommandLine } from './calls/command-line.ts'
 import { hasDriverMarker } from './toolchain/driver-marker.ts'
 
-export interface FollowedWrappersComponents {
-  readonly clock: Pick<Clock, 'now'>
-  readonly random: Random
-  readonly table: PathTable
-  readonly pendingOutputs: Pick<PendingOutputs, 'begin'>
-}
+type FollowedWrappersComponents = Pick<ToolComponents, 'clock' | 'random' | 'table' | 'pendingOutputs'>
 
 /** A wrapper that is running. */
 interface Running {

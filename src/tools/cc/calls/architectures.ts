@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { sha256 } from '../../../base/data/digest.ts'
 import { LAUNCHER_FILES_MAX } from '../../../base/limits/limits.ts'
 import { baseName, isDevice } from '../../../base/paths/file-name.ts'
+import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import { matchOption } from '../option-allowlist/option.ts'
 import { needsOneCall } from './compile-and-link.ts'
@@ -42,7 +43,7 @@ export function linesOfArchitectures(
   const args = expandResponseFiles(call.args, call.cwd, files)
   // The driver's commands are read line by line.
   if (typeof args === 'string' || args.some((arg) => arg.includes('\n'))) return undefined
-  const groups = optionsAndInputs(call, args)
+  const groups = optionsAndInputs(call.family, args)
   const names = groups.flatMap(([option, name]) => (option === '-arch' && name ? [name] : []))
   const isWanted = names.length > 1 || groups.some(([option = '']) => FOR_ONE_ARCHITECTURE.test(option))
   if (!isWanted || names.length > ARCHITECTURES_MAX) return undefined
@@ -71,10 +72,7 @@ export function compilesByArchitecture(parsed: ReadonlyMap<string, Invocation>):
 }
 
 /** Groups each option with its value. */
-function optionsAndInputs(
-  { family }: Pick<CompilerCall, 'family'>,
-  args: readonly string[],
-): readonly (readonly string[])[] {
+function optionsAndInputs(family: CompilerFamily, args: readonly string[]): readonly (readonly string[])[] {
   const groups: (readonly string[])[] = []
   for (let at = 0; at < args.length;) {
     const takesOption = FOR_ONE_ARCHITECTURE.test(args[at] ?? '')

@@ -1,43 +1,46 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
-import type { DependencyOptions } from './dependency-options.ts'
+import { DependencyOptions } from './dependency-options.ts'
 import type { ClassifiedOption, Language, ModuleUse } from './invocation.ts'
 
 /** A command line with its arguments classified. Where it will run is decided later. */
-export interface CommandLine {
+export type CommandLine = { readonly [Field in keyof ClassifiedLine]: Readonly<ClassifiedLine[Field]> }
+
+/** The same while its arguments are being read. */
+export class ClassifiedLine {
   /** If several modes are given, the one that stops earliest wins, as in the drivers. */
-  readonly mode: 'preprocess' | 'assembly' | 'object' | 'link'
+  mode: 'preprocess' | 'assembly' | 'object' | 'link' = 'link'
   /** The call queries the compiler, with `--version` or a similar option. */
-  readonly asks: boolean
+  asks = false
   /** `language` is undefined for languages that are not distributed; `refusal` is then set. */
-  readonly sources: readonly { readonly name: string; readonly language: Language | undefined }[]
+  readonly sources: { readonly name: string; readonly language: Language | undefined }[] = []
   /** The `-x` in force for the last source. */
-  readonly explicitLanguage: string | undefined
+  explicitLanguage: string | undefined
   /** One of the sources is a header, so the call builds a precompiled header. */
-  readonly precompiles: boolean
-  readonly readsStdin: boolean
-  readonly linkerInputs: readonly string[]
-  readonly architectures: number
-  readonly output: string | undefined
-  readonly dependencies: DependencyOptions
-  readonly options: readonly ClassifiedOption[]
+  precompiles = false
+  readsStdin = false
+  readonly linkerInputs: string[] = []
+  architectures = 0
+  output: string | undefined
+  readonly dependencies = new DependencyOptions()
+  readonly options: ClassifiedOption[] = []
   /** Values of `-include` and `-imacros`. */
-  readonly forcedIncludes: readonly string[]
+  readonly forcedIncludes: string[] = []
   /** Suffixes of extra files that are written beside the output. */
-  readonly suffixes: readonly string[]
+  readonly suffixes: string[] = []
   /** Extra input and output files named by options. */
-  readonly namedInputs: readonly string[]
-  readonly namedOutputs: readonly string[]
+  readonly namedInputs: string[] = []
+  readonly namedOutputs: string[] = []
   /** Precompiled headers that options name. */
-  readonly precompiled: readonly string[]
-  readonly modules: ModuleUse | undefined
+  readonly precompiled: string[] = []
+  modules: ModuleUse | undefined
   /** The profile paths given to `-fprofile-use` and similar options; '' for an option without a path. */
-  readonly profilesUsed: readonly string[]
+  readonly profilesUsed: string[] = []
   /** The first reason found why the call needs an input tree and cannot use preprocessed mode. */
-  readonly needsTree: LocalReason | undefined
+  needsTree: LocalReason | undefined
   /** The option or the source that gave that reason. */
-  readonly treeCause: string | undefined
+  treeCause: string | undefined
   /** The first reason found why the call must run locally. */
-  readonly refusal: LocalReason | undefined
+  refusal: LocalReason | undefined
   /** The option that gave that reason, if a single one did. */
-  readonly refusedOption: string | undefined
+  refusedOption: string | undefined
 }

@@ -6,9 +6,9 @@ import { assemblerObjection, assemblerUsesPaths, listingOf } from '../option-all
 import { forwardedStage } from '../option-allowlist/forwarded.ts'
 import { FRONTEND_OPTIONS } from '../option-allowlist/inner-names.ts'
 import { matchOption, type OptionMatch, type OptionRole, pathUseOf } from '../option-allowlist/option.ts'
-import type { CommandLine } from './classified-line.ts'
-import { noDependencyOptions, noteDependencyOption } from './dependency-options.ts'
-import type { ClassifiedOption, Language, ModuleUse, Tolerance } from './invocation.ts'
+import { ClassifiedLine, type CommandLine } from './classified-line.ts'
+import { noteDependencyOption } from './dependency-options.ts'
+import type { ClassifiedOption, Tolerance } from './invocation.ts'
 import { type ModuleOptions, moduleEffects } from './module-options.ts'
 import { PreprocessorArgs } from './preprocessor-args.ts'
 import { plainOptionsOf } from './shared-options.ts'
@@ -24,8 +24,7 @@ export function parseCommandLine(
   const reader = new WordReader(family, cxxDriver, tolerance)
   const { options: table, acceptsEndOfOptions } = FAMILIES[family].driver
   const plainOptions = plainOptionsOf(table)
-  let optionsEnd = args.indexOf('--')
-  if (optionsEnd < 0) optionsEnd = args.length
+  let optionsEnd = nextEnd(args, 0)
   for (let at = 0; at < args.length;) {
     const arg = args[at] ?? ''
     const plain = at < optionsEnd ? plainOptions.get(arg) : undefined
@@ -67,29 +66,7 @@ function nextEnd(args: readonly string[], from: number): number {
 
 const MODE_RANK = { link: 0, object: 1, assembly: 2, preprocess: 3 } as const
 
-class WordReader implements CommandLine {
-  mode: CommandLine['mode'] = 'link'
-  asks = false
-  readonly sources: { name: string; language: Language | undefined }[] = []
-  explicitLanguage: string | undefined
-  precompiles = false
-  readsStdin = false
-  readonly linkerInputs: string[] = []
-  architectures = 0
-  output: string | undefined
-  readonly dependencies = noDependencyOptions()
-  readonly options: ClassifiedOption[] = []
-  readonly forcedIncludes: string[] = []
-  readonly suffixes: string[] = []
-  readonly namedInputs: string[] = []
-  readonly namedOutputs: string[] = []
-  readonly precompiled: string[] = []
-  readonly profilesUsed: string[] = []
-  modules: ModuleUse | undefined
-  needsTree: LocalReason | undefined
-  treeCause: string | undefined
-  refusal: LocalReason | undefined
-  refusedOption: string | undefined
+class WordReader extends ClassifiedLine {
   /** The arguments of the option that is being read. */
   #current: readonly string[] | undefined
   readonly #family: CompilerFamily
@@ -108,6 +85,7 @@ class WordReader implements CommandLine {
   readonly #moduleOptions: ModuleOptions = { values: new Map(), isInterface: false }
 
   constructor(family: CompilerFamily, cxxDriver: boolean, tolerance: Tolerance | undefined) {
+    super()
     this.#tolerance = tolerance
     this.#family = family
     this.#cxxDriver = cxxDriver
@@ -163,7 +141,7 @@ class WordReader implements CommandLine {
     let isPlain = false
     this.#current = args
     if ('local' in meaning) this.unlisted(meaning.local, args)
-    else if ('role' in meaning) ROLES[meaning.role](this, this.#family, name, value ?? '', args)
+    else if ('role' in meaning) ROLES[meaning.role](this, name, value ?? '', args)
     else {
       const { stage, trait, writes, names, needsTree } = meaning
       const paths = pathUseOf(match)
@@ -230,7 +208,10 @@ class WordReader implements CommandLine {
   }
 
   /** `-Wa,` and `-Xassembler`. */
-  assemblerArgs(passed: readonly string[], args: readonly string[]): void {
+  assemblerArgs(value: string, args: readonly string[]): void {
+    // `-Xassembler` passes its value whole, so a comma in it would be part of a listing's name.
+    if (args.length > 1 && listingOf(value)?.path.includes(',')) this.refuse('extra-output')
+    const passed = value.split(',')
     const listings = FAMILIES[this.#family].driver.runsAssembler ? passed.flatMap((arg) => listingOf(arg) ?? []) : []
     const reason = assemblerObjection(listings.length === 0 ? passed : passed.filter((arg) => !listingOf(arg)))
     if (reason !== undefined) this.unlisted(reason, args)
@@ -324,13 +305,7 @@ const FEATURE = '-target-feature'
 const INNER_OPTIONS: ReadonlySet<string> = new Set(['-include-pch', '-include', FEATURE])
 const INNER_FLAGS: ReadonlySet<string> = new Set(['-fno-pch-timestamp', '-emit-pch'])
 
-type RoleHandler = (
-  reader: WordReader,
-  family: CompilerFamily,
-  name: string,
-  value: string,
-  args: readonly string[],
-) => void
+type RoleHandler = (reader: WordReader, name: string, value: string, args: readonly string[]) => void
 
 const ROLES: Readonly<Record<OptionRole, RoleHandler>> = {
   object: (reader) => reader.stopAt('object'),
@@ -339,33 +314,29 @@ const ROLES: Readonly<Record<OptionRole, RoleHandler>> = {
   ask: (reader) => {
     reader.asks = true
   },
-  output: (reader, _family, _name, value) => {
+  output: (reader, _name, value) => {
     if (reader.output !== undefined) reader.refuse('unknown-option') // Drivers disagree on which `-o` wins.
     reader.output = value
   },
-  language: (reader, _family, _name, value) => reader.language(value),
-  architecture: (reader, _family, _name, _value, args) => {
+  language: (reader, _name, value) => reader.language(value),
+  architecture: (reader, _name, _value, args) => {
     reader.architectures += 1
     reader.options.push({ args, stage: 'both', ...NO_PATHS })
     if (reader.architectures > 1) reader.refuse('several-architectures')
   },
-  dependencies: (reader, _family, name, value, args) => {
+  dependencies: (reader, name, value, args) => {
     // A flag has no value; `-MT ''` has an empty one.
     const valued = args.length > 1 || args[0] !== name
     if (reader.dependencies.behindDriver && !valued && name !== '-MP') reader.dependencies.contradictory = true
     if (reader.dependencies.behindDriver && name === '-MF') reader.dependencies.contradictory = true
     noteDependencyOption(reader.dependencies, name, valued ? value : undefined)
   },
-  'preprocessor-args': (reader, _family, _name, _value, args) => reader.preprocessorArgs(args),
-  'assembler-args': (reader, _family, _name, value, args) => {
-    // `-Xassembler` passes its value whole, so a comma in it would be part of a listing's name.
-    if (args.length > 1 && listingOf(value)?.path.includes(',')) reader.refuse('extra-output')
-    reader.assemblerArgs(value.split(','), args)
-  },
-  modules: (reader, _family, name, value, args) => reader.moduleOption(name, value, args),
-  'time-trace': (reader, _family, _name, value, args) => reader.timeTrace(value, args),
-  'inner-args': (reader, _family, _name, value, args) => reader.innerArg(value, args),
-  'profile-use': (reader, _family, name, value, args) => {
+  'preprocessor-args': (reader, _name, _value, args) => reader.preprocessorArgs(args),
+  'assembler-args': (reader, _name, value, args) => reader.assemblerArgs(value, args),
+  modules: (reader, name, value, args) => reader.moduleOption(name, value, args),
+  'time-trace': (reader, _name, value, args) => reader.timeTrace(value, args),
+  'inner-args': (reader, _name, value, args) => reader.innerArg(value, args),
+  'profile-use': (reader, name, value, args) => {
     reader.options.push({ args, stage: 'compile', trait: 'one-call' })
     reader.profilesUsed.push(name.endsWith('=') ? value : '')
     reader.need('profile')

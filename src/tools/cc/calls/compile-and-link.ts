@@ -4,11 +4,10 @@ import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { CommandLine } from './classified-line.ts'
 import { hasDependencyOptions } from './dependency-options.ts'
-import { trailingHeaders } from './header-inputs.ts'
 import type { ClassifiedOption, CompilerCall, Invocation, SeparateCalls } from './invocation.ts'
-import { linesOfSources } from './lines-of-sources.ts'
 import type { FileReader } from './local-files.ts'
-import { outputsCollide } from './named-files.ts'
+import { outputsCollide } from './local-files.ts'
+import { inputKind } from './source-language.ts'
 
 /** The options that clang ignores silently in a call that only links. It warns that others, such as `-Wa,`, are unused. */
 const SILENT_IN_LINKS =
@@ -44,7 +43,7 @@ export function mayHaveLinkerScript({ options, linkerInputs }: Pick<CommandLine,
  * Splits a call that compiles and links into one compile for each source and a link, if these do the same. The objects
  * are hidden files beside the output. Their names are part of cache keys, so they are the same in every build.
  */
-export function compilesAndLink(
+function compilesAndLink(
   { args, cwd, family }: CompilerCall,
   files: Pick<FileReader, 'exists' | 'identify'>,
   line: CommandLine,
@@ -71,21 +70,9 @@ export function compilesAndLink(
   const read = options.filter(
     ({ stage, args: [option = ''] }) => stage !== 'link' || (keepsFlags && LINK_FLAG.test(option)),
   )
-  return {
-    compiles: [...objects].map(([name, object]) => [
-      '-c',
-      ...read.flatMap((option) => option.args),
-      name,
-      '-o',
-      object,
-    ]),
-    link: {
-      args: args.map((arg) => objects.get(arg) ?? arg),
-      sources: compiled,
-      objects: [...objects.values()],
-      prefix,
-    },
-  }
+  const compiles = [...objects].map(([name, object]) => ['-c', ...read.flatMap(({ args }) => args), name, '-o', object])
+  const linkArgs = args.map((arg) => objects.get(arg) ?? arg)
+  return { compiles, link: { args: linkArgs, sources: compiled, objects: [...objects.values()], prefix } }
 }
 
 const LINK_FLAG = /^-(?:shared|static|(?:no-?|static-)?pie|r)$/
@@ -105,12 +92,8 @@ export function separateCalls(
   line: CommandLine,
   parse: (call: CompilerCall) => Invocation,
 ): SeparateCalls | undefined {
-  const calls = (line.mode === 'link' ? compilesAndLink : separateCompiles)(
-    call,
-    files,
-    line,
-    trailingHeaders(call, line),
-  )
+  const split = line.mode === 'link' ? compilesAndLink : separateCompiles
+  const calls = split(call, files, line, trailingHeaders(call, line))
   return calls?.compiles.every((args) => isPlainCompile(parse({ ...call, args }))) ? calls : undefined
 }
 
@@ -139,4 +122,36 @@ function separateCompiles(
 
 function isPlainCompile(invocation: Invocation): boolean {
   return invocation.kind === 'compile' && invocation.extraOutputs.length === 0
+}
+
+/**
+ * Splits a command line into one per source, keeping all other arguments. Undefined if a source appears twice, because
+ * one occurrence may be the value of an option.
+ */
+export function linesOfSources(
+  args: readonly string[],
+  sources: readonly string[],
+): readonly (readonly string[])[] | undefined {
+  const all = new Set(sources)
+  const others: string[] = []
+  /** The number of other arguments before each source. */
+  const positions = new Map<string, number>()
+  for (const arg of args) {
+    if (!all.has(arg)) others.push(arg)
+    else if (positions.has(arg)) return undefined
+    else positions.set(arg, others.length)
+  }
+  return sources.map((source) => others.toSpliced(positions.get(source) ?? others.length, 0, source))
+}
+
+/**
+ * The headers that follow a call's last source, as in `*.c *.h` or make's `$^`, if a later call can precompile them.
+ * An earlier header is different, because the sources behind it may read its precompiled form.
+ */
+function trailingHeaders({ args, family }: CompilerCall, { sources }: CommandLine): readonly string[] {
+  // clang may call an option unused once the sources are gone.
+  if (FAMILIES[family].driver.warnsOfUnusedOptions || args.some((arg) => /^-(?:x|-language)/.test(arg))) return []
+  const names = sources.map(({ name }) => name)
+  const last = names.findLastIndex((name) => !('header' in inputKind(name, undefined, false)))
+  return last < 0 ? [] : names.slice(last + 1)
 }

@@ -4,35 +4,22 @@ import { FAMILIES } from '../families/families.ts'
 import type { DependencyOutput } from './invocation.ts'
 
 /** The dependency file options of a call, collected while its arguments are parsed. */
-export interface DependencyOptions {
+export class DependencyOptions {
   /** `-MMD` wins over `-MD` regardless of their order. */
   headers: 'all' | 'user' | undefined
   /** Both `-MD` and `-MMD` were given; clang warns that one of them is unused. */
-  both: boolean
+  both = false
   file: string | undefined
   /** `-MT x` and `-MQ x` in their order. */
-  targets: string[]
+  readonly targets: string[] = []
   /** `-MT` and `-MQ` passed through `-Wp,`. */
-  innerTargets: string[]
+  readonly innerTargets: string[] = []
   /** `-MP`, and clang's `-MV`. */
-  flags: string[]
+  readonly flags: string[] = []
   /** Set by `-Wp,-MD,FILE`, which bypasses the driver, so gcc uses a different default target. */
-  behindDriver: boolean
+  behindDriver = false
   /** The options are combined in a way that compilers interpret differently. */
-  contradictory: boolean
-}
-
-export function noDependencyOptions(): DependencyOptions {
-  return {
-    headers: undefined,
-    both: false,
-    file: undefined,
-    targets: [],
-    innerTargets: [],
-    flags: [],
-    behindDriver: false,
-    contradictory: false,
-  }
+  contradictory = false
 }
 
 /** Whether a call has any of them. Without `-MD` or `-MMD`, gcc rejects the others and clang warns of them. */

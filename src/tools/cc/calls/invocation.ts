@@ -170,6 +170,11 @@ export interface LocalInvocation {
   readonly separate?: SeparateCalls
 }
 
+/** Leaves a call that is not light to the local compiler. */
+export function local(reason: LocalReason, cause?: string): LocalInvocation {
+  return { kind: 'local', reason, light: false, ...(cause && { cause: cause.slice(0, CAUSE_MAX_LENGTH) }) }
+}
+
 /** Command lines that together do the same as one call. */
 export interface SeparateCalls {
   /** One for each source. */

@@ -1,6 +1,7 @@
 import { isClangInterface } from '../../../toolchain/formats/outputs.ts'
 import { majorVersion } from '../../../toolchain/toolchain.ts'
-import type { Language, ModuleUse } from './invocation.ts'
+import type { CommandLine } from './classified-line.ts'
+import type { ModuleUse } from './invocation.ts'
 import { isMapFile } from './module-map.ts'
 
 /** The options of a call that concern C++20 modules, collected while its arguments are parsed. */
@@ -22,11 +23,7 @@ export interface ModuleEffects {
 }
 
 /** The rest of the command line. */
-interface Call {
-  readonly mode: 'preprocess' | 'assembly' | 'object' | 'link'
-  readonly sources: readonly { readonly language: Language | undefined }[]
-  readonly output: string | undefined
-}
+type Call = Pick<CommandLine, 'mode' | 'sources' | 'output'>
 
 /** Older versions of clang record the colours and width of diagnostics. Workers check calls without a version. */
 export function hasReproducibleInterfaces(version: string | undefined): boolean {

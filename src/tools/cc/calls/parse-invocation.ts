@@ -14,23 +14,21 @@ import { FAMILIES } from '../families/families.ts'
 import { compilesCxx, isAppleTarget, targetOf } from './call-target.ts'
 import type { CommandLine } from './classified-line.ts'
 import { parseCommandLine } from './command-line.ts'
-import { mayHaveLinkerScript, separateCalls, warnsInLink } from './compile-and-link.ts'
+import { linesOfSources, mayHaveLinkerScript, separateCalls, warnsInLink } from './compile-and-link.ts'
 import { isConfigureTest, isStdinTest } from './configure-test.ts'
-import { dependencyOutput, noDependencyOptions } from './dependency-options.ts'
+import { DependencyOptions, dependencyOutput, hasDependencyOptions } from './dependency-options.ts'
 import { takesDeploymentTargetFromEnvironment } from './deployment-target.ts'
-import { defaultPrecompiledName } from './header-inputs.ts'
 import {
-  CAUSE_MAX_LENGTH,
   type CompileInvocation,
   type CompilerCall,
   type Invocation,
   type LocalInvocation,
+  local,
 } from './invocation.ts'
-import { linesOfSources } from './lines-of-sources.ts'
 import type { FileReader } from './local-files.ts'
+import { isSpecialFile, outputsCollide } from './local-files.ts'
 import { exportedInterface } from './module-map.ts'
 import { hasReproducibleInterfaces } from './module-options.ts'
-import { isSpecialFile, outputsCollide } from './named-files.ts'
 import { countFiles, type ProfileContext, profileInputs } from './profile-inputs.ts'
 import { hasSpecsInLibraryPath, refusedVariable } from './refused-environment.ts'
 import { expandResponseFiles, unreadArgs } from './response-file.ts'
@@ -52,9 +50,8 @@ interface ParsedCall {
  */
 export function parseInvocation(call: CompilerCall, files: FileReader): Invocation {
   const args = expandResponseFiles(call.args, call.cwd, files)
-  if (typeof args === 'string')
-    return local(args, 'heavy', args === 'response-file' ? unreadArgs(call.args) : undefined)
-  const line = parseCommandLine(call.family, args, compilesCxx(call), call.tolerance)
+  if (typeof args === 'string') return local(args, args === 'response-file' ? unreadArgs(call.args) : undefined)
+  const line = lineOf(call, args)
   const parsed = { call, files, args, line }
   return (
     dependencyList(parsed) ??
@@ -78,34 +75,38 @@ export function apparentReason(call: Pick<CompilerCall, 'args' | 'cwd'>): LocalR
   return isTest ? 'configure-test' : notACompile(call, line)?.reason
 }
 
-function local(reason: LocalReason, weight: 'light' | 'heavy', cause?: string): LocalInvocation {
-  return { kind: 'local', reason, light: weight === 'light', ...(cause && { cause: cause.slice(0, CAUSE_MAX_LENGTH) }) }
+function lineOf(call: CompilerCall, args: readonly string[]): CommandLine {
+  return parseCommandLine(call.family, args, compilesCxx(call), call.tolerance)
+}
+
+function light(reason: LocalReason): LocalInvocation {
+  return { kind: 'local', reason, light: true }
 }
 
 /** Recognizes calls that are not compiles, whatever their other options are. */
 function notACompile({ cwd }: Pick<CompilerCall, 'cwd'>, line: CommandLine): LocalInvocation | undefined {
   const { asks, mode, sources, readsStdin, linkerInputs, refusal } = line
-  if (asks) return local('not-a-compile', 'light')
-  if (mode === 'preprocess') return local('preprocess-only', 'light')
-  if (readsStdin) return local(isStdinTest(line) ? 'configure-test' : 'stdin-source', 'heavy')
+  if (asks) return light('not-a-compile')
+  if (mode === 'preprocess') return light('preprocess-only')
+  if (readsStdin) return local(isStdinTest(line) ? 'configure-test' : 'stdin-source')
   if (sources.length > 0) return undefined
   // Without a source, unknown options do not matter: configure scripts try `gcc -V` and `gcc -qversion`.
-  if (linkerInputs.length === 0) return local(refusal === 'not-a-compile' ? refusal : 'no-source', 'light')
-  if (mode === 'link') return local('not-a-compile', 'heavy')
+  if (linkerInputs.length === 0) return light(refusal === 'not-a-compile' ? refusal : 'no-source')
+  if (mode === 'link') return local('not-a-compile')
   // libtool tests whether the compiler accepts `conftest.rc`.
-  if (linkerInputs.some((name) => isConfigureTest(name, cwd))) return local('configure-test', 'light')
-  return local('unknown-language', 'heavy')
+  if (linkerInputs.some((name) => isConfigureTest(name, cwd))) return light('configure-test')
+  return local('unknown-language')
 }
 
 /** Recognizes `-MM x.c -o x.d` and `-MM x.c > x.d`, which list dependencies without compiling. */
 function dependencyList(parsed: ParsedCall): LocalInvocation | undefined {
   const { call, files, args, line } = parsed
   if (!listsDependencies(call, args, line)) return undefined
-  const written = { ...line, mode: 'assembly', dependencies: noDependencyOptions() } as const
+  const written = { ...line, mode: 'assembly', dependencies: new DependencyOptions() } as const
   const invocation = refusedCall(call, files, line) ?? readCompile({ ...parsed, line: written })
   if (invocation.kind === 'local') return undefined
   const output = line.output ?? STDOUT_NAME
-  return { ...local('preprocess-only', 'light'), localOnly: { ...invocation, mode: 'dependencies', output } }
+  return { ...light('preprocess-only'), localOnly: { ...invocation, mode: 'dependencies', output } }
 }
 
 /** Recognizes `-MM *.c > x.d`. Compilers process the sources in order and continue after one that fails. */
@@ -117,14 +118,9 @@ function dependencyLists({ call, files, args, line }: ParsedCall): LocalInvocati
   const stops =
     FAMILIES[call.family].driver.checksSourcesFirst && !names.every((name) => files.exists(inFolder(call.cwd, name)))
   const lines = !stops && explicitLanguage === undefined ? linesOfSources(args, names) : undefined
-  const lists = lines?.map((args) => {
-    const line = parseCommandLine(call.family, args, compilesCxx(call), call.tolerance)
-    return dependencyList({ call: { ...call, args }, files, args, line })
-  })
+  const lists = lines?.map((args) => dependencyList({ call: { ...call, args }, files, args, line: lineOf(call, args) }))
   const localOnlyCalls = lists?.flatMap((list) => list?.localOnly ?? []) ?? []
-  return localOnlyCalls.length === names.length
-    ? { ...local('preprocess-only', 'light'), lists: localOnlyCalls }
-    : undefined
+  return localOnlyCalls.length === names.length ? { ...light('preprocess-only'), lists: localOnlyCalls } : undefined
 }
 
 /** Recognizes gcc's `-E -fdeps-file=`, which CMake runs for every C++20 source before it compiles any. */
@@ -135,10 +131,8 @@ function moduleScan(parsed: ParsedCall): LocalInvocation | undefined {
     return undefined
   if (args.some((arg) => arg !== '-E' && PREPROCESSING.has(arg)) || call.env.has('CXX_MODULE_MAPPER')) return undefined
   // Files beside the output, such as `.dwo`, come from later stages.
-  const written = { ...line, mode: 'object', suffixes: [] } as const
-  const invocation = acceptedCompile({ ...parsed, line: written })
-  if (invocation.kind === 'local') return undefined
-  return { ...local('preprocess-only', 'light'), localOnly: { ...invocation, mode: 'dependencies' } }
+  const invocation = acceptedCompile(parsed, { mode: 'object', suffixes: [] })
+  return invocation && { ...light('preprocess-only'), localOnly: { ...invocation, mode: 'dependencies' } }
 }
 
 /** Whether the call does nothing but list what its sources include. */
@@ -161,23 +155,17 @@ function preprocessorTest(parsed: ParsedCall): LocalInvocation | undefined {
     return undefined
   if (asks || readsStdin || args.some((arg) => arg !== '-E' && PREPROCESSING.has(arg))) return undefined
   // `-P` is refused for compiles, but only leaves out line markers here.
-  const { refusal } = parseCommandLine(
-    call.family,
-    args.map((arg) => (arg === '-P' ? '-E' : arg)),
-    compilesCxx(call),
-    call.tolerance,
-  )
-  const written = { ...line, mode: 'assembly', refusal } as const
-  const invocation = acceptedCompile({ ...parsed, line: written })
-  if (invocation.kind === 'local' || invocation.dependency !== undefined || invocation.modules) return undefined
+  const plain = args.map((arg) => (arg === '-P' ? '-E' : arg))
+  const invocation = acceptedCompile(parsed, { mode: 'assembly', refusal: lineOf(call, plain).refusal })
+  if (invocation === undefined || invocation.dependency !== undefined || invocation.modules) return undefined
   const output = line.output ?? STDOUT_NAME
-  return { ...local('configure-test', 'light'), localOnly: { ...invocation, mode: 'dependencies', output } }
+  return { ...light('configure-test'), localOnly: { ...invocation, mode: 'dependencies', output } }
 }
 
 function configureTest(parsed: ParsedCall): LocalInvocation | undefined {
   const { call, line } = parsed
   if (!line.sources.some(({ name }) => isConfigureTest(name, call.cwd))) return undefined
-  const test = local('configure-test', 'light')
+  const test = light('configure-test')
   const localOnly = localOnlyCall(parsed)
   return localOnly === undefined ? test : { ...test, localOnly }
 }
@@ -192,17 +180,23 @@ function precompiledHeader(parsed: ParsedCall): LocalInvocation | undefined {
   const output = precompiles ? (line.output ?? defaultPrecompiledName(call, line)) : undefined
   if (output === undefined || !(mode === 'object' || mode === 'link')) return undefined
   if (FAMILIES[call.family].precompiled.chainsForcedIncludes && forcedIncludes.length > 0) return undefined
-  const made = { ...line, precompiles: false, output, mode: 'object' } as const
-  const invocation = acceptedCompile({ ...parsed, line: made })
-  if (invocation.kind === 'local') return undefined
-  return { ...local('precompiled-header', 'heavy'), localOnly: { ...invocation, mode: 'precompile' } }
+  const invocation = acceptedCompile(parsed, { precompiles: false, output, mode: 'object' })
+  return invocation && { ...local('precompiled-header'), localOnly: { ...invocation, mode: 'precompile' } }
+}
+
+/** The output of `-c a.h`. Undefined if the call writes further files, whose names do not follow from that one. */
+function defaultPrecompiledName({ family }: CompilerCall, line: CommandLine): string | undefined {
+  const { sources, dependencies, suffixes, namedOutputs } = line
+  const { defaultSuffix } = FAMILIES[family].precompiled
+  if (hasDependencyOptions(dependencies) || suffixes.length + namedOutputs.length > 0) return undefined
+  return sources[0] && defaultSuffix && sources[0].name + defaultSuffix
 }
 
 /** The call as a single action, including its link step; undefined if it has other effects. */
 function localOnlyCall(parsed: ParsedCall): CompileInvocation | undefined {
   const { call, files, args, line } = parsed
   const invocation = acceptedCompile(parsed)
-  if (invocation.kind === 'local' || args !== call.args) return undefined
+  if (invocation === undefined || args !== call.args) return undefined
   if (invocation.mode !== 'link') return invocation
   const more = line.dependencies.headers !== undefined || invocation.extraOutputs.length > 0 || writesDsym(call, line)
   return more || !files.mayBeReplaced(inFolder(call.cwd, invocation.output)) ? undefined : invocation
@@ -214,25 +208,24 @@ function severalCompiles({ call, files, args, line }: ParsedCall): LocalInvocati
   const isLink = line.mode === 'link' && (isSeveral || line.options.some(({ trait }) => trait === 'one-call'))
   if (!(isSeveral || isLink) || args !== call.args || (isLink && writesDsym(call, line))) return undefined
   const separate = separateCalls(call, files, line, (one) => parseInvocation(one, files))
-  return separate && { ...local(isSeveral ? 'several-sources' : 'not-a-compile', 'heavy'), separate }
+  return separate && { ...local(isSeveral ? 'several-sources' : 'not-a-compile'), separate }
 }
 
 /** Finds a reason to run locally in the arguments or the environment. */
 function refusedCall(call: CompilerCall, files: FileReader, line: CommandLine): LocalInvocation | undefined {
   const { sources, refusal, precompiles, mode, linkerInputs } = line
-  if (sources.length > 1 || (mode !== 'link' && linkerInputs.length > 0)) return local('several-sources', 'heavy')
-  if (refusal !== undefined) return local(refusal, 'heavy', line.refusedOption)
-  if (precompiles) return local('precompiled-header', 'heavy')
+  if (sources.length > 1 || (mode !== 'link' && linkerInputs.length > 0)) return local('several-sources')
+  if (refusal !== undefined) return local(refusal, line.refusedOption)
+  if (precompiles) return local('precompiled-header')
   if (line.modules?.kind === 'named' && !hasReproducibleInterfaces(call.toolchain?.version))
-    return local('modules', 'heavy', 'modules with clang before 19')
-  if (!sources.every(({ name }) => isFileName(name))) return local('no-source', 'heavy')
+    return local('modules', 'modules with clang before 19')
+  if (!sources.every(({ name }) => isFileName(name))) return local('no-source')
   const isEmpty = (name: string) => name === NULL_DEVICE && mode !== 'link'
-  if (sources.some(({ name }) => !isEmpty(name) && isSpecialFile(files, call.cwd, name)))
-    return local('stdin-source', 'heavy')
+  if (sources.some(({ name }) => !isEmpty(name) && isSpecialFile(files, call.cwd, name))) return local('stdin-source')
   const special = line.forcedIncludes.find((name) => isSpecialFile(files, call.cwd, name))
-  if (special !== undefined) return local('extra-input', 'heavy', special)
+  if (special !== undefined) return local('extra-input', special)
   const variable = variableObjection(call, files, line)
-  return variable === undefined ? undefined : local('environment', 'heavy', variable)
+  return variable === undefined ? undefined : local('environment', variable)
 }
 
 /** The environment variable that keeps this call local, if any. */
@@ -263,25 +256,28 @@ function writesDsym(call: CompilerCall, line: CommandLine): boolean {
 }
 
 function compile(parsed: ParsedCall): CompileInvocation | LocalInvocation {
-  const { call, args, line } = parsed
+  const { call, line } = parsed
   const invocation = readCompile(parsed)
   if (invocation.kind === 'local' || invocation.mode !== 'link') return invocation
-  if (writesDsym(call, line)) return local('extra-output', 'heavy', '-g in a call that also links')
-  const reason = linkObjection(call, args, invocation.source, line)
-  return reason === undefined ? invocation : local(reason, 'heavy')
+  if (writesDsym(call, line)) return local('extra-output', '-g in a call that also links')
+  return linksAsOne(parsed, invocation.source) ? local('not-a-compile') : invocation
 }
 
-function acceptedCompile(parsed: ParsedCall): CompileInvocation | LocalInvocation {
-  return refusedCall(parsed.call, parsed.files, parsed.line) ?? readCompile(parsed)
+/** The call as a compile, if nothing objects to its command line with these changes. */
+function acceptedCompile(parsed: ParsedCall, changes?: Partial<CommandLine>): CompileInvocation | undefined {
+  const line = { ...parsed.line, ...changes }
+  const invocation = refusedCall(parsed.call, parsed.files, line) ?? readCompile({ ...parsed, line })
+  return invocation.kind === 'compile' ? invocation : undefined
 }
 
-function readCompile({ call, files, args, line }: ParsedCall): CompileInvocation | LocalInvocation {
+function readCompile(parsed: ParsedCall): Invocation {
+  const { call, files, args, line } = parsed
   const { family, cwd } = call
   const { mode, sources, options, suffixes, namedOutputs, modules } = line
   const source = sources[0]
-  if (source === undefined || mode === 'preprocess') return local('no-source', 'heavy')
+  if (source === undefined || mode === 'preprocess') return local('no-source')
   const { name, language } = source
-  if (language === undefined) return local('unknown-language', 'heavy')
+  if (language === undefined) return local('unknown-language')
 
   const requested = dependencyOutput(line.dependencies, { family, source: name, output: line.output })
   const output = line.output ?? (mode === 'link' ? 'a.out' : withSuffix(baseName(name), OBJECT_SUFFIX[mode]))
@@ -289,19 +285,13 @@ function readCompile({ call, files, args, line }: ParsedCall): CompileInvocation
   const exported = modules?.kind === 'map' && exportedInterface(files, cwd, modules.map, name)
   if (exported) extraOutputs.push(exported)
   if (requested === 'unclear')
-    return local('unknown-option', 'heavy', args.filter((arg) => /^(?:-Wp,(?:.*,)?)?-M/.test(arg)).join(' '))
+    return local('unknown-option', args.filter((arg) => /^(?:-Wp,(?:.*,)?)?-M/.test(arg)).join(' '))
   // Compilers write no dependency file for sources that need no preprocessing.
   const dependency = isPreprocessed(language) || language === 'assembler' ? undefined : requested
-  const objection = outputObjection(
-    call,
-    files,
-    { source: name, linkerInputs: line.linkerInputs },
-    { output, extraOutputs, mode, dependency },
-  )
+  const objection = outputObjection(parsed, { source: name, output, extraOutputs, mode, dependency })
   if (objection !== undefined) return objection
   const profiled = { family, mode, source: name, output, cwd, options }
-  if (removesCoverage(profiled, args, files, suffixes))
-    return local('profile', 'heavy', '-frandom-seed with an existing .gcda file')
+  if (removesCoverage(parsed, profiled)) return local('profile', '-frandom-seed with an existing .gcda file')
   return {
     kind: 'compile',
     family,
@@ -313,7 +303,7 @@ function readCompile({ call, files, args, line }: ParsedCall): CompileInvocation
     extraInputs: [...line.namedInputs, ...line.precompiled, ...profileInputs(line.profilesUsed, profiled)],
     precompiled: line.precompiled,
     ...(modules && { modules }),
-    ...treeNeed(call, files, line, language, requested),
+    ...treeNeed({ call, files, line, language, dependency: requested }),
     dependency,
     options: sharedOptions(options),
     args,
@@ -324,60 +314,45 @@ const OBJECT_SUFFIX = { object: '.o', assembly: '.s' } as const
 
 /** Outputs are renamed into place, so anything already at their paths must be a regular file. */
 function outputObjection(
-  { cwd }: CompilerCall,
-  files: FileReader,
-  { source, linkerInputs }: { readonly source: string; readonly linkerInputs: readonly string[] },
-  {
-    output,
-    extraOutputs,
-    mode,
-    dependency,
-  }: Pick<CompileInvocation, 'output' | 'extraOutputs' | 'mode' | 'dependency'>,
+  { call: { cwd }, files, line: { linkerInputs } }: ParsedCall,
+  compile: Pick<CompileInvocation, 'source' | 'output' | 'extraOutputs' | 'mode' | 'dependency'>,
 ): LocalInvocation | undefined {
+  const { source, output, extraOutputs, mode, dependency } = compile
   const unnamed = [output, ...extraOutputs].find((name) => !isFileName(name) || isDevice(name))
-  if (unnamed !== undefined) return local('output-not-a-file', 'heavy', unnamed)
-  if (extraOutputs.length > 0 && mode !== 'object') return local('extra-output', 'heavy', extraOutputs[0])
+  if (unnamed !== undefined) return local('output-not-a-file', unnamed)
+  if (extraOutputs.length > 0 && mode !== 'object') return local('extra-output', extraOutputs[0])
   const written = [output, ...(dependency === undefined ? [] : [dependency.path]), ...extraOutputs]
   if (outputsCollide(files, cwd, { inputs: [source, ...linkerInputs], outputs: written }))
-    return local('output-not-a-file', 'heavy')
+    return local('output-not-a-file')
   const named = [source, ...written].map((name) => resolve(cwd, name))
   // Devices were checked above or are left to the linker.
   const ofKernel = [cwd, ...named].find((path) => isOfKernel(path) && !isDevice(path))
-  if (ofKernel !== undefined) return local('system-folder', 'heavy', ofKernel)
+  if (ofKernel !== undefined) return local('system-folder', ofKernel)
   // The local linker writes the executable itself.
   if (mode === 'link') return undefined
   const kept = written.find((name) => !isDevice(name) && !files.mayBeReplaced(inFolder(cwd, name)))
-  return kept === undefined ? undefined : local('output-not-a-file', 'heavy', kept)
+  return kept === undefined ? undefined : local('output-not-a-file', kept)
 }
 
 /** Whether gcc would delete an existing `.gcda` file. With `-frandom-seed` it has no stamp to detect stale data by. */
-function removesCoverage(
-  profiled: ProfileContext,
-  args: readonly string[],
-  files: FileReader,
-  suffixes: readonly string[],
-): boolean {
+function removesCoverage({ files, args, line: { suffixes } }: ParsedCall, profiled: ProfileContext): boolean {
   if (FAMILIES[profiled.family].outputs.profileFormat !== 'gcda' || !suffixes.includes('.gcno')) return false
   if (!args.some((arg) => arg.startsWith('-frandom-seed'))) return false
   return countFiles(profiled).some((path) => files.exists(inFolder(profiled.cwd, path)))
 }
 
 /** A call that compiles and links can be split only if the compile writes nothing but its object. */
-function linkObjection(
-  { args: given, family }: CompilerCall,
-  args: readonly string[],
-  source: string,
-  { options, suffixes, namedOutputs, dependencies, architectures, linkerInputs }: CommandLine,
-): LocalReason | undefined {
-  const localOnly =
+function linksAsOne({ call, args, line }: ParsedCall, source: string): boolean {
+  const { options, suffixes, namedOutputs, dependencies, architectures } = line
+  return (
     suffixes.length + namedOutputs.length > 0 ||
     architectures > 0 ||
     dependencies.headers !== undefined ||
     options.some(({ trait }) => trait === 'one-call') ||
-    warnsInLink(family, options) ||
-    mayHaveLinkerScript({ options, linkerInputs }) ||
-    args !== given || // The expanded `@file` may be too long for a command line.
+    warnsInLink(call.family, options) ||
+    mayHaveLinkerScript(line) ||
+    args !== call.args || // The expanded `@file` may be too long for a command line.
     args.includes('--') || // The link command may need `-x none`, which cannot follow `--`.
     args.indexOf(source) !== args.lastIndexOf(source)
-  return localOnly ? 'not-a-compile' : undefined
+  )
 }

@@ -1,4 +1,6 @@
+import { isUtf8 } from 'node:buffer'
 import type { LocalReason } from '../../../action/local-reason.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
 import {
   ARGUMENTS_MAX,
   COMPILE_ARGUMENTS_MAX_BYTES,
@@ -21,9 +23,30 @@ export function expandResponseFiles(
 ): readonly string[] | Unexpanded {
   if (!args.some(namesResponseFile)) return isTooLong(args) ? 'input-too-large' : args
   if (args.some((arg) => OTHER_QUOTING.test(arg))) return 'response-file'
-  const expansion: Expansion = { args: [], paths, bytesLeft: RESPONSE_FILE_MAX_BYTES }
-  const trouble = expandInto(expansion, args, cwd, files, 0)
-  return trouble ?? (isTooLong(expansion.args) ? 'input-too-large' : expansion.args)
+  const expanded: string[] = []
+  /** The size budget shared by all response files of the call. */
+  let bytesLeft = RESPONSE_FILE_MAX_BYTES
+  const expand = (given: readonly string[], depth: number): Unexpanded | undefined => {
+    if (depth > RESPONSE_FILE_MAX_DEPTH) return 'response-file'
+    for (const arg of given) {
+      if (!namesResponseFile(arg)) {
+        if (expanded.push(arg) > GIVEN_MAX) return 'input-too-large'
+        continue
+      }
+      if (bytesLeft <= 0) return 'input-too-large'
+      // Nested names are also relative to the working directory, not to the file that contains them.
+      const path = inFolder(cwd, arg.slice(1))
+      paths?.push(path)
+      const bytes = files.read(path, bytesLeft)
+      const nested = bytes && splitResponseText(bytes)
+      if (bytes === undefined || nested === undefined) return 'response-file'
+      bytesLeft -= Math.max(bytes.length, FILE_COUNTS_BYTES)
+      const trouble = expand(nested, depth + 1)
+      if (trouble !== undefined) return trouble
+    }
+    return undefined
+  }
+  return expand(args, 0) ?? (isTooLong(expanded) ? 'input-too-large' : expanded)
 }
 
 /** The arguments to name if the response files of a command line could not be expanded. */
@@ -42,45 +65,11 @@ function isTooLong(args: readonly string[]): boolean {
 /** These options can make clang parse response files with Windows quoting rules. */
 const OTHER_QUOTING = /^--?(?:rsp-quoting|driver-mode)\b/
 
-interface Expansion {
-  readonly args: string[]
-  readonly paths: string[] | undefined
-  /** The size budget shared by all response files of the call. */
-  bytesLeft: number
-}
-
 /** Leaves room for the few arguments that are added before sending. */
 const GIVEN_MAX = ARGUMENTS_MAX - 16
 
 /** The minimum size charged per file, which limits exponentially nested files to a few thousand reads. */
 const FILE_COUNTS_BYTES = 4096
-
-function expandInto(
-  expansion: Expansion,
-  args: readonly string[],
-  cwd: string,
-  files: Pick<FileReader, 'read'>,
-  depth: number,
-): Unexpanded | undefined {
-  if (depth > RESPONSE_FILE_MAX_DEPTH) return 'response-file'
-  for (const arg of args) {
-    if (!namesResponseFile(arg)) {
-      if (expansion.args.push(arg) > GIVEN_MAX) return 'input-too-large'
-      continue
-    }
-    if (expansion.bytesLeft <= 0) return 'input-too-large'
-    // Nested names are also relative to the working directory, not to the file that contains them.
-    const path = inFolder(cwd, arg.slice(1))
-    expansion.paths?.push(path)
-    const bytes = files.read(path, expansion.bytesLeft)
-    const args = bytes === undefined ? undefined : splitResponseText(bytes)
-    if (bytes === undefined || args === undefined) return 'response-file'
-    expansion.bytesLeft -= Math.max(bytes.length, FILE_COUNTS_BYTES)
-    const trouble = expandInto(expansion, args, cwd, files, depth + 1)
-    if (trouble !== undefined) return trouble
-  }
-  return undefined
-}
 
 function namesResponseFile(arg: string): boolean {
   return arg.length > 1 && arg.startsWith('@')
@@ -93,8 +82,8 @@ function namesResponseFile(arg: string): boolean {
  * in double quotes, or at the end of a line or the file.
  */
 function splitResponseText(bytes: Uint8Array): readonly string[] | undefined {
-  const text = decodeUtf8(bytes)
-  if (text === undefined || text.includes('\0') || text.startsWith(BYTE_ORDER_MARK)) return undefined
+  const text = asBuffer(bytes).toString()
+  if (!isUtf8(bytes) || text.includes('\0') || text.startsWith(BYTE_ORDER_MARK)) return undefined
   const args: string[] = []
   let word: string | undefined
   let quote: '"' | "'" | undefined
@@ -136,11 +125,3 @@ const WHITE_SPACE: ReadonlySet<string> = new Set([' ', '\t', '\n', '\r'])
 const DISPUTED_SPACE: ReadonlySet<string> = new Set(['\v', '\f'])
 /** clang skips a byte order mark. */
 const BYTE_ORDER_MARK = '\ufeff'
-
-function decodeUtf8(bytes: Uint8Array): string | undefined {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes)
-  } catch {
-    return undefined
-  }
-}

@@ -84,16 +84,11 @@ export const SOURCE_EXTENSIONS = [...EXTENSIONS].flatMap(([name, kind]) =>
   'language' in kind && !kind.header ? name : [],
 )
 
-/** Input kinds by the value of `-x`. */
+/** Input kinds by the value of `-x`. A later entry overrides an earlier one. */
 const NAMES: ReadonlyMap<string, InputKind> = new Map<string, InputKind>([
-  ...kinds('c', { language: 'c' }),
-  ...kinds('c++', { language: 'c++' }),
-  ...kinds('cpp-output', { language: 'cpp-output' }),
-  ...kinds('c++-cpp-output', { language: 'c++-cpp-output' }),
-  ...kinds('objective-c', { language: 'objective-c' }),
-  ...kinds('objective-c++', { language: 'objective-c++' }),
-  ...kinds('objective-c-cpp-output objc-cpp-output', { language: 'objective-c-cpp-output' }),
-  ...kinds('objective-c++-cpp-output objc++-cpp-output', { language: 'objective-c++-cpp-output' }),
+  ...Object.keys(LANGUAGES).flatMap((language) => (isLanguage(language) ? kinds(language, { language }) : [])),
+  ...kinds('objc-cpp-output', { language: 'objective-c-cpp-output' }),
+  ...kinds('objc++-cpp-output', { language: 'objective-c++-cpp-output' }),
   ...kinds('assembler', { language: 'assembler', needsTree: 'assembler-source' }),
   ...kinds('assembler-with-cpp', { language: 'assembler-with-cpp', needsTree: 'assembler-source' }),
   ...kinds('c-header', { language: 'c', header: true }),

@@ -4,10 +4,7 @@ export function isSpecsOption(arg: string): boolean {
 }
 
 /** Splits a command line into the names of its specs files and all other arguments. */
-export function withoutSpecs(args: readonly string[]): {
-  readonly names: readonly string[]
-  readonly rest: readonly string[]
-} {
+export function withoutSpecs(args: readonly string[]): { names: readonly string[]; rest: readonly string[] } {
   const names: string[] = []
   const rest: string[] = []
   for (let at = 0; at < args.length; at += 1) {

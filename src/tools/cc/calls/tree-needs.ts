@@ -6,29 +6,22 @@ import { FAMILIES } from '../families/families.ts'
 import { sanitizerLists } from '../includes/sanitizer-lists.ts'
 import { compilesCxx } from './call-target.ts'
 import type { CommandLine } from './classified-line.ts'
-import {
-  CAUSE_MAX_LENGTH,
-  type CompileInvocation,
-  type CompilerCall,
-  type DependencyOutput,
-  type Language,
-  type OptionTrait,
-} from './invocation.ts'
+import { CAUSE_MAX_LENGTH, type CompileInvocation, type CompilerCall, type OptionTrait } from './invocation.ts'
 import type { FileReader } from './local-files.ts'
 import { isPreprocessed } from './source-language.ts'
 
+interface Compile extends Pick<CompileInvocation, 'language' | 'dependency'> {
+  readonly call: CompilerCall
+  readonly files: FileReader
+  readonly line: CommandLine
+}
+
 /** Why a compile needs an input tree and cannot use preprocessed mode, if it does. */
-export function treeNeed(
-  call: CompilerCall,
-  files: FileReader,
-  line: CommandLine,
-  language: Language,
-  dependency: DependencyOutput | undefined,
-): TreeNeed {
-  const { needsTree, treeCause } = line
+export function treeNeed(compile: Compile): TreeNeed {
+  const { needsTree, treeCause } = compile.line
   if (needsTree !== undefined) return { needsTree, treeCause }
-  const need = precompiledNeed(call, files, line) ?? sanitizerNeed(call, line) ?? installedNeed(call, line)
-  return need ?? preprocessorNeed(line, dependency) ?? warningNeed(call, language, dependency, line) ?? { needsTree }
+  const need = precompiledNeed(compile) ?? sanitizerNeed(compile) ?? installedNeed(compile)
+  return need ?? preprocessorNeed(compile) ?? warningNeed(compile) ?? { needsTree }
 }
 
 type TreeNeed = Pick<CompileInvocation, 'needsTree' | 'treeCause'>
@@ -48,11 +41,7 @@ export function treeCauses(invocation: CompileInvocation): Partial<Record<LocalR
 }
 
 /** `-include x.h` uses `x.h.gch` or `x.h.pch` instead if one exists, which changes the dependency file. */
-function precompiledNeed(
-  { cwd }: CompilerCall,
-  files: FileReader,
-  { forcedIncludes }: CommandLine,
-): TreeNeed | undefined {
+function precompiledNeed({ call: { cwd }, files, line: { forcedIncludes } }: Compile): TreeNeed | undefined {
   const taken = forcedIncludes.find((header) => {
     const path = inFolder(cwd, header)
     return files.exists(`${path}.gch`) || files.exists(`${path}.pch`)
@@ -61,21 +50,21 @@ function precompiledNeed(
 }
 
 /** A worker can compile its own copy of a source in a system directory, but puts no preprocessed source in its place. */
-function installedNeed({ cwd }: CompilerCall, { sources }: CommandLine): TreeNeed | undefined {
+function installedNeed({ call: { cwd }, line: { sources } }: Compile): TreeNeed | undefined {
   const names = sources.map(({ name }) => name)
   const source = firstGuarded(cwd, names)
   return source === undefined ? undefined : { needsTree: 'system-folder', treeCause: source }
 }
 
 /** Even with `-fpreprocessed`, gcc writes a dependency file and checks the preprocessor's options, which text goes without. */
-function preprocessorNeed({ options }: CommandLine, dependency: DependencyOutput | undefined): TreeNeed | undefined {
+function preprocessorNeed({ line: { options }, dependency }: Compile): TreeNeed | undefined {
   if (!options.some(({ trait }) => trait === 'preprocessed-input')) return undefined
   const args = dependency?.args ?? options.find(({ stage }) => stage === 'preprocess' || stage === 'macro')?.args
   return args && { needsTree: 'text-unfit', treeCause: `${args[0]} with -fpreprocessed` }
 }
 
 /** clang reads its own sanitizer ignore lists, and only an input tree shows whether the worker has the same ones. */
-function sanitizerNeed({ family }: CompilerCall, { options }: CommandLine): TreeNeed | undefined {
+function sanitizerNeed({ call: { family }, line: { options } }: Compile): TreeNeed | undefined {
   if (!FAMILIES[family].includes.readsImplicitInputs) return undefined
   const sanitizer = options.find((option) => sanitizerLists([option]).length > 0)
   return sanitizer && { needsTree: 'extra-input', treeCause: sanitizer.args.join(' ') }
@@ -85,12 +74,8 @@ function sanitizerNeed({ family }: CompilerCall, { options }: CommandLine): Tree
  * clang warns about options that are unused for preprocessed sources, and about `.c` files passed to its C++ driver.
  * Preprocessed mode would lose both warnings.
  */
-function warningNeed(
-  call: CompilerCall,
-  language: Language,
-  dependency: DependencyOutput | undefined,
-  { options, explicitLanguage, sources }: CommandLine,
-): TreeNeed | undefined {
+function warningNeed({ call, line, language, dependency }: Compile): TreeNeed | undefined {
+  const { options, explicitLanguage, sources } = line
   if (!FAMILIES[call.family].driver.warnsOfUnusedOptions) return undefined
   if (isPreprocessed(language)) {
     const pointless = options.some(({ stage }) => stage === 'preprocess' || stage === 'macro' || stage === 'link')

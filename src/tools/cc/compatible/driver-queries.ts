@@ -22,21 +22,14 @@ export function driverQueries(drivers: Drivers): DriverQueries {
       const { language, environment, confirmedBy } = query.invocation
       const options = compileOptions(query.invocation).filter(([name = '']) => !IRRELEVANT.test(name))
       const endingIn = (...last: string[]) => [...options.flat(), '-x', language, '-', ...last]
-      return drivers.ask(
-        { ...query, confirmedBy },
-        {
-          kind: 'defaults',
-          dependsOn: 'installation',
-          args: endingIn('-###', '-c'),
-          variables: environment?.variables,
-        },
-        async ({ exitCode, commands }, runAgain) => {
-          const [cc1, other] = commands.filter((command) => command.includes('-cc1'))
-          if (exitCode !== 0 || cc1 === undefined || other !== undefined) return undefined
-          const macros = await runAgain(endingIn('-dM', '-E'))
-          return macros?.exitCode === 0 ? driverDefaults(cc1, macros.stdout) : undefined
-        },
-      )
+      const [args, variables] = [endingIn('-###', '-c'), environment?.variables]
+      const question = { kind: 'defaults', dependsOn: 'installation', args, variables } as const
+      return drivers.ask({ ...query, confirmedBy }, question, async ({ exitCode, commands }, runAgain) => {
+        const [cc1, other] = commands.filter((command) => command.includes('-cc1'))
+        if (exitCode !== 0 || cc1 === undefined || other !== undefined) return undefined
+        const macros = await runAgain(endingIn('-dM', '-E'))
+        return macros?.exitCode === 0 ? driverDefaults(cc1, macros.stdout) : undefined
+      })
     },
   }
 }

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { pause } from '../../../base/async/repeat.ts'
 import { RunningTasks } from '../../../base/async/running-tasks.ts'
-import { type LruCache, lruCache } from '../../../base/collections/lru-cache.ts'
+import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { sha256 } from '../../../base/data/digest.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits/limits.ts'
@@ -12,8 +12,7 @@ import type { KnownPeer } from '../../../scheduler/peers/peer-table.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isClang, llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { CompileNeeds } from './options.ts'
-import type { CompatibleClient, CompilerUse, QualifiedCompilers } from './qualified-compilers.ts'
-import type { Probe, ProbeFailure, RunProbe } from './run-probe.ts'
+import type { CompatibleClient, Probe, ProbeFailure, RunProbe } from './run-probe.ts'
 import type { VerdictsComponents } from './verdicts.ts'
 import { type Subject, subjectKey, type Verdict, Verdicts } from './verdicts.ts'
 
@@ -21,6 +20,11 @@ export interface QualificationsComponents extends VerdictsComponents {
   /** The peers that may get compiles. */
   readonly peers: { schedulable(): readonly Pick<KnownPeer, 'id' | 'announcement'>[] }
   readonly runProbe: RunProbe
+}
+
+/** A compiler, and a language that it is called for. */
+export interface CompilerUse extends Pick<CompileNeeds, 'language'> {
+  readonly client: CompatibleClient
 }
 
 /** What is known of one probe. `unanswered`: its last attempt was inconclusive. */
@@ -71,7 +75,7 @@ const RETRY = {
  * Decides which compilers of peers may compile for the client's: those of the same major version of LLVM that pass the
  * probes.
  */
-export class Qualifications implements QualifiedCompilers {
+export class Qualifications {
   readonly #components: QualificationsComponents
   readonly #verdicts: Verdicts
   readonly #running = new Map<string, RunningProbe>()
@@ -87,17 +91,19 @@ export class Qualifications implements QualifiedCompilers {
   #lastClang: Toolchain | undefined
   readonly #tasks = new RunningTasks()
   readonly #stopping = new AbortController()
-  #answers = newAnswers()
+  readonly #answers = lruCache<string, { at: number; compilers: readonly AnnouncedToolchain[] }>(REMEMBERED_MAX)
 
   constructor(components: QualificationsComponents) {
     this.#components = components
     this.#verdicts = new Verdicts(components)
   }
 
+  /** Whether a peer's compiler is being probed. */
   get isProbing(): boolean {
     return this.#running.size > 0
   }
 
+  /** Records which compiler a build uses, so that hints can name the version that peers need. */
   noteUse(toolchain: Toolchain, build: string | undefined): void {
     if (!isClang(toolchain)) return
     this.#lastClang = toolchain
@@ -109,6 +115,7 @@ export class Qualifications implements QualifiedCompilers {
     return build === undefined ? this.#lastClang : this.#clangs.get(build)
   }
 
+  /** Those that have qualified, even if their peers are off now. Starts to probe the others in the background. */
   qualified(client: CompatibleClient, needs: CompileNeeds): readonly AnnouncedToolchain[] {
     const key = clientKey(client)
     const build = client.env.get('HG_BUILD') ?? ''
@@ -131,6 +138,7 @@ export class Qualifications implements QualifiedCompilers {
     return compilers
   }
 
+  /** The same, but if there is none yet, it waits a few seconds for the first probes of peers' compilers. */
   async whenQualified(client: CompatibleClient, needs: CompileNeeds): Promise<readonly AnnouncedToolchain[]> {
     const { clock } = this.#components
     const [key, latest] = [clientKey(client), clock.now() + PROBE_AWAITED_MS]
@@ -228,7 +236,7 @@ export class Qualifications implements QualifiedCompilers {
     const awaitedUntil = this.#components.clock.now() + (isFirst ? PROBE_AWAITED_MS : 0)
     const ended = this.#probe(subject, { ...pair, client: probeClient(pair.client) }, cause).finally(() => {
       this.#running.delete(key)
-      this.#answers = newAnswers()
+      this.#answers.clear()
     })
     this.#running.set(key, { subject, ended, awaitedUntil })
     return this.#tasks.track(ended)
@@ -255,10 +263,6 @@ export class Qualifications implements QualifiedCompilers {
       log.info('a probe of a peer’s compiler was inconclusive', { ...about, why })
     }
   }
-}
-
-function newAnswers(): LruCache<string, { readonly at: number; readonly compilers: readonly AnnouncedToolchain[] }> {
-  return lruCache(REMEMBERED_MAX)
 }
 
 /** With LTO the linker generates the code, so that probe does not replace the one with a native object. */

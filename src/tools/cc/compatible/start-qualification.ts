@@ -12,10 +12,11 @@ import type { ClientHost } from '../../host.ts'
 import { Drivers } from '../toolchain/drivers.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { driverQueries } from './driver-queries.ts'
-import { EarlyProbes } from './early-probes.ts'
+import { earlyProbes } from './early-probes.ts'
 import { type ProbeListing, probeStatus } from './probe-listing.ts'
+import type { CompilerUse } from './qualifications.ts'
 import { Qualifications } from './qualifications.ts'
-import type { CompatibleClient, CompilerUse } from './qualified-compilers.ts'
+import type { CompatibleClient } from './run-probe.ts'
 import { probeRunner } from './run-probe.ts'
 
 /** Sets up the probes of compatible compilers. None runs unless the setting is on or a build has opted in. */
@@ -34,7 +35,7 @@ export function startQualification(host: ClientHost): Qualifications {
   const file = stateFile(log, stateDirectory, 'compatible.cbor')
   const qualifications = new Qualifications({ clock, log, nodeState: host.nodeState, file, peers, runProbe })
   const env = environmentOf({ hello: { env: Object.entries(process.env).map((variable) => variable.join('=')) } })
-  const early = new EarlyProbes({
+  const look = earlyProbes({
     clock,
     log,
     qualifications,
@@ -42,7 +43,6 @@ export function startQualification(host: ClientHost): Qualifications {
       settings.compatible && quiet.isQuiet ? defaultCompilers(toolchains, { cwd: stateDirectory, env }) : [],
     mayProbe: ({ cwd }) => quiet.isQuiet && host.privacy.allowsSendingFrom(cwd),
   })
-  const look = () => void early.look()
   const unsubscribe = peers.subscribe({ joined: look, changed: look })
   stops.add(() => {
     unsubscribe()

@@ -39,24 +39,18 @@ export type VerdictsComponents = SavedStateComponents & { readonly nodeState?: N
 const FAILURES = 'incompatible compilers'
 
 /** The results of probes, kept across restarts. A file that is damaged or has another format counts as empty. */
-export class Verdicts {
+export class Verdicts extends SavedMap<Verdict> {
   readonly #nodeState: NodeState | undefined
-  readonly #byKey: SavedMap<Verdict>
 
   constructor(components: VerdictsComponents) {
-    this.#nodeState = components.nodeState
     const file = { field: 'verdicts', header: { format: FORMAT } }
-    this.#byKey = new SavedMap(components, {
-      shape: isVerdict,
-      keyOf: subjectKey,
-      max: COMPATIBLE_VERDICTS_MAX,
-      ...file,
-    })
+    super(components, { shape: isVerdict, keyOf: subjectKey, max: COMPATIBLE_VERDICTS_MAX, ...file })
+    this.#nodeState = components.nodeState
     for (const verdict of this.all()) if (verdict.failure !== null) this.#nodeState?.add(FAILURES, subjectKey(verdict))
   }
 
   of(subject: Subject): Verdict | undefined {
-    return this.#byKey.get(subjectKey(subject))
+    return this.get(subjectKey(subject))
   }
 
   /** Makes the current answer depend on no further compiler failing its probe. */
@@ -64,17 +58,9 @@ export class Verdicts {
     this.#nodeState?.note(FAILURES)
   }
 
-  all(): readonly Verdict[] {
-    return this.#byKey.all()
-  }
-
   add({ failure, ...verdict }: Verdict): void {
     const key = subjectKey(verdict)
-    if (failure !== null && !this.#byKey.get(key)?.failure) this.#nodeState?.add(FAILURES, key)
-    this.#byKey.set({ ...verdict, failure: failure && { ...failure, why: failure.why.slice(0, WHY_MAX_LENGTH) } })
-  }
-
-  flush(): Promise<void> {
-    return this.#byKey.flush()
+    if (failure !== null && !this.get(key)?.failure) this.#nodeState?.add(FAILURES, key)
+    this.set({ ...verdict, failure: failure && { ...failure, why: failure.why.slice(0, WHY_MAX_LENGTH) } })
   }
 }

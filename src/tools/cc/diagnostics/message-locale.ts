@@ -42,3 +42,20 @@ const ASCII: ReadonlySet<string> = new Set(['C', 'POSIX'])
 const PLAIN_UTF8 = /^C\.utf-?8$/i
 const AMERICAN = /^(?:C|POSIX|en|en_US)(?:\.[\w-]+)?$/
 const UTF8 = /\.utf-?8$/i
+
+/** The destination of a compiler's diagnostics. */
+interface LocaleAudience {
+  readonly stderrIsTerminal: boolean
+  readonly env: ReadonlyMap<string, string>
+}
+
+/**
+ * Whether the compiler prints the same diagnostics on another machine. On a terminal they depend on its colours, links
+ * and width; outside the built-in locales they depend on the installed message catalogues and charsets.
+ */
+export function printsAlikeElsewhere({ stderrIsTerminal, env }: LocaleAudience): boolean {
+  return !stderrIsTerminal && CATEGORIES.every((category) => PLAIN_LOCALES.has(localeOf(env, category) ?? 'C'))
+}
+
+/** The locales that every C library has built in. */
+const PLAIN_LOCALES: ReadonlySet<string> = new Set(['C', 'POSIX', 'C.UTF-8', 'C.utf8'])

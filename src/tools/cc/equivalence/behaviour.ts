@@ -8,7 +8,7 @@ import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { askToIdentify } from '../../../toolchain/toolchain-query.ts'
 import { FAMILIES } from '../families/families.ts'
-import { PROBE_C, PROBE_CXX, PROBE_RUNS, type ProbeRun } from './probes.ts'
+import { PROBE_C, PROBE_CXX, PROBE_RUNS } from './probes.ts'
 
 export interface BehaviourComponents {
   readonly processes: ToolchainProcesses
@@ -37,32 +37,21 @@ export function behaviourOf(components: BehaviourComponents, compiler: CalledCom
       const { exitCode, stdout } = await ask(['-nostdinc', '-O2', '-dM', '-E', '-x', language, '/dev/null'])
       lines.push(`macros ${language} ${exitCode} ${sha256(stdout)}`)
     }
-    for (const run of PROBE_RUNS) lines.push(await compiled(run, folder, ask))
-    if (FAMILIES[family].driver.runsAssembler)
-      lines.push(`as ${await assembler(components, await ask(['-print-prog-name=as']), env)}`)
+    for (const [language, runs] of Object.entries(PROBE_RUNS)) {
+      const compile = ['-x', language, '-c', language === 'c' ? 'probe.c' : 'probe.cc', '-o', 'probe.o']
+      for (const options of runs) {
+        const { exitCode } = await ask([`-fdebug-prefix-map=${folder}=/probe`, ...options.split(' '), ...compile])
+        const object = exitCode === 0 ? objectDigest(await readFile(join(folder, 'probe.o'))) : 'none' // gcc may lack C++ support.
+        await rm(join(folder, 'probe.o'), { force: true })
+        lines.push(`${language} ${options} ${object}`)
+      }
+    }
+    // Two versions of the assembler may differ in ways that the probes do not cover.
+    if (FAMILIES[family].driver.runsAssembler) {
+      const assembler = (await ask(['-print-prog-name=as'])).stdout.trim() || 'as'
+      const { stdout } = await askToIdentify(processes, [assembler, '--version'], { cwd: temporaryFolder, env })
+      lines.push(`as ${stdout.split('\n')[0]}`)
+    }
     return lines.join('\n')
   })
-}
-
-async function compiled(
-  { source, args }: ProbeRun,
-  folder: string,
-  ask: (args: readonly string[]) => Promise<{ readonly exitCode: number }>,
-): Promise<string> {
-  const file = source === 'c' ? 'probe.c' : 'probe.cc'
-  const mapped = `-fdebug-prefix-map=${folder}=/probe`
-  const { exitCode } = await ask([mapped, ...args, '-x', source, '-c', file, '-o', 'probe.o'])
-  const object = exitCode === 0 ? objectDigest(await readFile(join(folder, 'probe.o'))) : 'none' // gcc may lack C++ support.
-  await rm(join(folder, 'probe.o'), { force: true })
-  return `${source} ${args.join(' ')} ${object}`
-}
-
-/** The assembler's version line. Two versions may differ in ways that the probes do not cover. */
-async function assembler(
-  { processes, temporaryFolder }: BehaviourComponents,
-  { stdout }: { readonly stdout: string },
-  env: Readonly<Record<string, string>>,
-): Promise<string> {
-  const answer = await askToIdentify(processes, [stdout.trim() || 'as', '--version'], { cwd: temporaryFolder, env })
-  return answer.stdout.split('\n')[0] ?? ''
 }

@@ -13,26 +13,6 @@ export interface ToolchainDescription {
   readonly behaviour: string
 }
 
-/** The parts of an identity that do not depend on the platform that the compiler runs on. */
-interface ReadIdentity {
-  readonly family: string
-  readonly language: string
-  readonly target: string
-  /** Includes the package revision, which gcc writes into objects and which may indicate a bug fix. */
-  readonly version: string
-  readonly probe: string
-}
-
-/** Parses an identity. Undefined if it does not hash to `id` or is malformed. */
-function readIdentity(id: ToolchainId, identity: string): ReadIdentity | undefined {
-  if (sha256(identity) !== id) return undefined
-  const lines = identity.split('\n')
-  const [family = '', language = '', target = ''] = lines
-  const version = lines.find((line) => VERSION.test(line))
-  const probe = lines.at(-1)?.replace(/^probe /, '')
-  return version === undefined || probe === undefined ? undefined : { family, language, target, version, probe }
-}
-
 const VERSION = /^(?:gcc version|(?:[\w-]+ )*clang version) /
 
 /**
@@ -45,14 +25,18 @@ export async function equivalenceArgsFor(
   id: ToolchainId,
   description: ToolchainDescription,
 ): Promise<readonly string[] | undefined> {
-  const remote = readIdentity(id, description.identity)
-  if (remote === undefined || remote.family !== own.family || remote.version !== ownVersion) return undefined
-  if (remote.language !== ((own.cxx ?? isCxxDriver(own.driver)) ? 'c++' : 'c') || !TARGET.test(remote.target))
-    return undefined
-  if (!FAMILIES[own.family].driver.isCrossCompiler && remote.target !== own.target) return undefined
-  const args = own.target === remote.target ? [] : [`--target=${remote.target}`]
+  const { identity } = description
+  if (sha256(identity) !== id || versionLine(identity) !== ownVersion) return undefined
+  // These parts of an identity do not depend on the platform that the compiler runs on.
+  const lines = identity.split('\n')
+  const [family, language, target = ''] = lines
+  const probe = lines.at(-1)?.replace(/^probe /, '')
+  if (family !== own.family || !TARGET.test(target)) return undefined
+  if (language !== ((own.cxx ?? isCxxDriver(own.driver)) ? 'c++' : 'c')) return undefined
+  if (!FAMILIES[own.family].driver.isCrossCompiler && target !== own.target) return undefined
+  const args = own.target === target ? [] : [`--target=${target}`]
   // The probe's digest is part of the ID, so a peer cannot forge it, unlike the behaviour fingerprint.
-  if ((await compileProbe({ ...components, pathFolders: programFolders(own) }, own.driver, args)) !== remote.probe)
+  if ((await compileProbe({ ...components, pathFolders: programFolders(own) }, own.driver, args)) !== probe)
     return undefined
   const behaviour = await behaviourOf(components, { ...own, args })
   return behaviour === description.behaviour ? args : undefined
@@ -61,7 +45,7 @@ export async function equivalenceArgsFor(
 /** A target may be a single word, such as `avr`. */
 const TARGET = /^[\w.]+(?:-[\w.]+){0,4}$/
 
-/** The line of an identity that gives the compiler's version, including the package revision. */
+/** An identity's line with the version and the package revision, which gcc writes into objects and which may indicate a bug fix. */
 export function versionLine(identity: string): string | undefined {
   return identity.split('\n').find((line) => VERSION.test(line))
 }

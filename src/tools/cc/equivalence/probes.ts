@@ -73,21 +73,8 @@ shape *both(shape *given) { square *found = dynamic_cast<square *>(given); retur
 int later(int base) { auto next = [&base](int more) { return base += more; }; return next(1) * next(2); }
 `
 
-export interface ProbeRun {
-  readonly source: 'c' | 'c++'
-  readonly args: readonly string[]
-}
-
 /** The options that the probes are compiled with. Runs with few options expose a distribution's defaults. */
-export const PROBE_RUNS: readonly ProbeRun[] = [
-  ...['-O0 -g', '-O2', '-O2 -g -fPIC', '-O3 -fstack-protector-strong', '-Os -ffast-math'].map(inC),
-  ...['-O0 -g', '-O2 -g', '-O2 -fPIC -fstack-protector-strong'].map(inCxx),
-]
-
-function inC(args: string): ProbeRun {
-  return { source: 'c', args: args.split(' ') }
-}
-
-function inCxx(args: string): ProbeRun {
-  return { source: 'c++', args: args.split(' ') }
-}
+export const PROBE_RUNS = {
+  c: ['-O0 -g', '-O2', '-O2 -g -fPIC', '-O3 -fstack-protector-strong', '-Os -ffast-math'],
+  'c++': ['-O0 -g', '-O2 -g', '-O2 -fPIC -fstack-protector-strong'],
+} as const

@@ -1,5 +1,4 @@
 import { withDeadline } from '../../../base/async/deadline.ts'
-import type { Clock } from '../../../base/clock.ts'
 import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { text } from '../../../base/data/shape.ts'
 import { HybridgridError, messageOf } from '../../../base/errors.ts'
@@ -8,24 +7,16 @@ import {
   TOOLCHAIN_DESCRIPTION_MS,
   TOOLCHAINS_MAX,
 } from '../../../base/limits/limits.ts'
-import type { Logger } from '../../../base/log.ts'
 import { type CodecFailure, frameCodec } from '../../../protocols/cbor.ts'
-import type { Mesh, MeshSession, PeerId } from '../../../protocols/mesh.ts'
+import type { MeshSession, PeerId } from '../../../protocols/mesh.ts'
 import { map, optional } from '../../../protocols/schema.ts'
 import { isToolchainId } from '../../../toolchain/shipping/inventory.ts'
-import type { Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
+import type { ToolchainId } from '../../../toolchain/toolchain.ts'
+import type { WorkerHost } from '../../host.ts'
 import { type BehaviourComponents, behaviourOf } from './behaviour.ts'
 import type { ToolchainDescription } from './equivalence.ts'
 
-export interface ToolchainDescriptionsComponents extends BehaviourComponents {
-  readonly clock: Clock
-  readonly log: Logger
-  readonly mesh: Pick<Mesh, 'handle' | 'open'>
-  readonly toolchains: {
-    all(): readonly Toolchain[]
-    identityOf(toolchain: Toolchain): Promise<string | undefined>
-  }
-}
+type ToolchainDescriptionsComponents = BehaviourComponents & Pick<WorkerHost, 'clock' | 'log' | 'mesh' | 'toolchains'>
 
 /** Describes this machine's compilers to peers, and asks for descriptions of theirs. Serves COMPILER_PROTOCOL. */
 export class ToolchainDescriptions {

@@ -1,11 +1,11 @@
-import { encode } from 'cborg'
 import { RunningTasks } from '../../../base/async/running-tasks.ts'
 import { lruCache } from '../../../base/collections/lru-cache.ts'
-import { count, fields, list, nullable, text } from '../../../base/data/shape.ts'
+import type { Shaped } from '../../../base/data/shape.ts'
+import { fields, nullable, text } from '../../../base/data/shape.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { FORMAT_VERSIONS } from '../../../base/state/format-versions.ts'
-import { SavedState, type SavedStateComponents } from '../../../base/state/saved-state.ts'
-import { decodeAs } from '../../../protocols/cbor.ts'
+import type { SavedStateComponents } from '../../../base/state/saved-state.ts'
+import { SavedMap } from '../../../cache/saved-map.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { SharedCommand } from './group-command.ts'
 
@@ -29,14 +29,13 @@ const RETRY_MS = 600_000
 /** Many times the sources between two samples. */
 const WITHDRAWABLE_MAX = 2_000
 
-const isFile = fields({ format: count, verdicts: list(fields({ key: text, failure: nullable(text) }), VERDICTS_MAX) })
+/** `failure` is null for a pass. A probe's key is the toolchain and the mode, and a sample's the toolchain alone. */
+const isVerdict = fields({ key: text, failure: nullable(text) })
 
 /** Which compilers may preprocess in groups: those that have passed the probe and every sample since. Kept across restarts. */
 export class GroupVerdicts {
   readonly #components: GroupVerdictsComponents
-  readonly #saved: SavedState
-  /** Null for a pass. A probe's key is the toolchain and the mode, and a sample's the toolchain alone. */
-  readonly #failures = new Map<string, string | null>()
+  readonly #verdicts: SavedMap<Shaped<typeof isVerdict>>
   readonly #probedAt = lruCache<string, number>(VERDICTS_MAX)
   #made: { readonly id: string; readonly withdraw: () => void }[] = []
   readonly #tasks = new RunningTasks()
@@ -44,10 +43,8 @@ export class GroupVerdicts {
 
   constructor(components: GroupVerdictsComponents) {
     this.#components = components
-    const verdicts = () => Array.from(this.#failures, ([key, failure]) => ({ key, failure })).slice(-VERDICTS_MAX)
-    this.#saved = new SavedState(components, () => encode({ format: FORMAT, verdicts: verdicts() }))
-    const stored = decodeAs(isFile, components.file.read())
-    if (stored?.format === FORMAT) for (const { key, failure } of stored.verdicts) this.#failures.set(key, failure)
+    const file = { field: 'verdicts', header: { format: FORMAT } }
+    this.#verdicts = new SavedMap(components, { shape: isVerdict, keyOf: ({ key }) => key, max: VERDICTS_MAX, ...file })
   }
 
   /** False until the probe has passed, which the first call starts. */
@@ -70,17 +67,15 @@ export class GroupVerdicts {
 
   /** Calls `withdraw` if a sample of this compiler differs, or already has. */
   onRejected({ id }: Preprocessor['toolchain'], withdraw: () => void): void {
-    if (this.#failures.has(id)) withdraw()
+    if (this.#verdicts.get(id) !== undefined) withdraw()
     else if (this.#made.push({ id, withdraw }) > WITHDRAWABLE_MAX) this.#made.shift()
   }
 
   /** Turns groups off for good, and withdraws what they have made. */
   reject({ id, version }: Preprocessor['toolchain'], why: string): void {
-    this.#components.log.warn('a compiler no longer preprocesses in groups; rebuild what it has built', {
-      version,
-      why,
-    })
-    this.#record(id, why)
+    const { log } = this.#components
+    log.warn('a compiler no longer preprocesses in groups; rebuild what it has built', { version, why })
+    this.#verdicts.set({ key: id, failure: why })
     for (const made of this.#made) if (made.id === id) made.withdraw()
     this.#made = this.#made.filter((made) => made.id !== id)
   }
@@ -93,11 +88,11 @@ export class GroupVerdicts {
   /** Resolves when the running probes have ended and their verdicts are saved. */
   async flush(): Promise<void> {
     await this.#tasks.ended()
-    await this.#saved.flush()
+    await this.#verdicts.flush()
   }
 
   #failureOf(preprocessor: Preprocessor): string | null | undefined {
-    return this.#failures.get(preprocessor.toolchain.id) ?? this.#failures.get(keyOf(preprocessor))
+    return this.#verdicts.get(preprocessor.toolchain.id)?.failure ?? this.#verdicts.get(keyOf(preprocessor))?.failure
   }
 
   /** Never rejects. */
@@ -108,17 +103,12 @@ export class GroupVerdicts {
     try {
       why = await probe({ argv: [compiler, '-E', ...mode], env }, this.#stopping.signal)
       this.#stopping.signal.throwIfAborted()
-      this.#record(keyOf(preprocessor), why ?? null)
+      this.#verdicts.set({ key: keyOf(preprocessor), failure: why ?? null })
     } catch (error) {
       why = messageOf(error)
     }
     log.info(`a compiler ${why ? 'cannot' : 'can'} preprocess in groups`, { version: toolchain.version, why })
     return why
-  }
-
-  #record(key: string, failure: string | null): void {
-    this.#failures.set(key, failure)
-    this.#saved.changed()
   }
 }
 

@@ -1,8 +1,9 @@
-import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdtempDisposable, readFile, symlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { makeFolder } from '../../../base/files/make-folder.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { ToolComponents } from '../../../execution/planning/components.ts'
+import type { GroupSource } from './group-command.ts'
 import { groupCommand, type SharedCommand } from './group-command.ts'
 import { differenceOf, runGroup, type SourceResult } from './run-group.ts'
 
@@ -62,40 +63,34 @@ export async function probeGroups(
   { argv: mode, env }: Pick<SharedCommand, 'argv' | 'env'>,
   signal: AbortSignal,
 ): Promise<string | undefined> {
-  const cwd = await mkdtemp(join(temporaryFolder, 'hg-groups-'))
-  try {
-    for (const [name, text] of Object.entries({ ...HEADERS, ...SOURCES })) {
-      makeFolder(dirname(join(cwd, name)))
-      await writeFile(join(cwd, name), text)
-    }
-    for (const [name, target] of Object.entries(LINKS)) await symlink(target, join(cwd, name))
-    const argv = [...mode, '-Iinc', '-Wundef', '-x', 'c']
-    const dependency = { args: ['-MD', '-MF', DEPENDENCIES, ...TARGETS, '-MP'] }
-    const query = { argv, cwd, env, listsSystemHeaders: true, source: 'first.c', target: 'end-of-text' }
-    const command = await groupCommand(runInNode, query, signal)
-    if (command === undefined) throw new Error('its driver prints no command that sources can share')
-
-    const results = new Map<string, SourceResult>()
-    const sources = Object.keys(SOURCES).map((source) => ({ source, dependency }))
-    await runGroup(
-      runInNode,
-      { command, sources, onResult: ({ source }, result) => results.set(source, result) },
-      signal,
-    )
-    if (results.size === 0) throw new Error('it prints nothing usable for several sources')
-    for (const [source, grouped] of results) {
-      if (typeof grouped === 'string') continue
-      const init = { cwd, env, maxBytes: INPUT_MAX_BYTES }
-      const child = await runInNode([...argv, ...dependency.args, source], init, signal)
-      if (child?.exitCode !== 0) throw new Error(`it does not preprocess ${source}`)
-      const single = { text: child.stdout, dependencies: await readFile(join(cwd, DEPENDENCIES)) }
-      const difference = differenceOf(grouped, child.stderr.length === 0 ? single : undefined)
-      if (difference !== undefined) return `a group changes the ${difference} of a test source`
-    }
-    return MUST_SHARE.every((source) => typeof results.get(source) === 'object')
-      ? undefined
-      : 'it mixes up the file names of different sources'
-  } finally {
-    await rm(cwd, { recursive: true, force: true })
+  await using folder = await mkdtempDisposable(join(temporaryFolder, 'hg-groups-'))
+  const cwd = folder.path
+  for (const [name, text] of Object.entries({ ...HEADERS, ...SOURCES })) {
+    makeFolder(dirname(join(cwd, name)))
+    await writeFile(join(cwd, name), text)
   }
+  for (const [name, target] of Object.entries(LINKS)) await symlink(target, join(cwd, name))
+  const argv = [...mode, '-Iinc', '-Wundef', '-x', 'c']
+  const dependency = { args: ['-MD', '-MF', DEPENDENCIES, ...TARGETS, '-MP'] }
+  const query = { argv, cwd, env, listsSystemHeaders: true, source: 'first.c', target: 'end-of-text' }
+  const command = await groupCommand(runInNode, query, signal)
+  if (command === undefined) throw new Error('its driver prints no command that sources can share')
+
+  const results = new Map<string, SourceResult>()
+  const sources = Object.keys(SOURCES).map((source) => ({ source, dependency }))
+  const onResult = ({ source }: GroupSource, result: SourceResult) => results.set(source, result)
+  await runGroup(runInNode, { command, sources, onResult }, signal)
+  if (results.size === 0) throw new Error('it prints nothing usable for several sources')
+  for (const [source, grouped] of results) {
+    if (typeof grouped === 'string') continue
+    const init = { cwd, env, maxBytes: INPUT_MAX_BYTES }
+    const child = await runInNode([...argv, ...dependency.args, source], init, signal)
+    if (child?.exitCode !== 0) throw new Error(`it does not preprocess ${source}`)
+    const single = { text: child.stdout, dependencies: await readFile(join(cwd, DEPENDENCIES)) }
+    const difference = differenceOf(grouped, child.stderr.length === 0 ? single : undefined)
+    if (difference !== undefined) return `a group changes the ${difference} of a test source`
+  }
+  return MUST_SHARE.every((source) => typeof results.get(source) === 'object')
+    ? undefined
+    : 'it mixes up the file names of different sources'
 }

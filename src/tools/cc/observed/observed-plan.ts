@@ -1,8 +1,9 @@
-import { inFolder } from '../../../base/paths/file-name.ts'
+import { inFolder, isDevice, NULL_DEVICE } from '../../../base/paths/file-name.ts'
 import type { Uncached } from '../../../cache/uncached.ts'
 import type { Planned, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
-import { waitUnnoted } from '../../../inputs/dependencies.ts'
+import { unnoted, waitUnnoted } from '../../../inputs/dependencies.ts'
+import { disk } from '../../../inputs/reads.ts'
 import { findInCallPath } from '../../../toolchain/call-path.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isBinary, isNameOf } from '../../../toolchain/toolchain-driver.ts'
@@ -10,9 +11,13 @@ import { lookUpObserved } from '../../shared/observed/observed-action.ts'
 import type { ObservedCommand } from '../../shared/observed/observed-command.ts'
 import { observedPlan } from '../../shared/observed/observed-plan.ts'
 import { processorFacts } from '../../shared/observed/processor.ts'
+import { compilesCxx } from '../calls/call-target.ts'
+import { parseCommandLine } from '../calls/command-line.ts'
 import { relevantEnvironment, shippedWithoutLocale } from '../calls/environment.ts'
 import { expectedOutputs } from '../calls/expected-outputs.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
+import { parseInvocation } from '../calls/parse-invocation.ts'
+import { expandResponseFiles } from '../calls/response-file.ts'
 import { unlistedAmong } from '../calls/unlisted-options.ts'
 import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
@@ -23,11 +28,16 @@ import { decisionIn, NAMES_INPUT } from '../toolchain/driver-decision.ts'
 import { type DriverRun, dryRunOf } from '../toolchain/drivers.ts'
 import { programsFor } from '../toolchain/needed-programs.ts'
 import { localOnlyArguments } from '../trees/tree-arguments.ts'
-import { objectionToObserving } from './baselines.ts'
+import { objectionToObserving } from './baseline.ts'
 import type { CcObserving } from './components.ts'
-import { isCompilerStage, isUnobservable, mayBeObserved, OBSERVED_ON_WORKER } from './observable-options.ts'
+import {
+  isCompilerStage,
+  isUnobservable,
+  mayBeObserved,
+  OBSERVED_ON_WORKER,
+  observedLocally,
+} from './observable-options.ts'
 import { distributionOf } from './observed-on-peers.ts'
-import { parseObserved } from './observed-parse.ts'
 
 /** Has a compile that the allowlist refuses run under the observer. If that cannot be done, the call stays `refused`. */
 export async function planObserved(
@@ -72,6 +82,43 @@ export async function planObserved(
     outputs: expectedOutputs(invocation, command.outputs),
     deliver: (...delivery) => writeOutputs(components, invocation, ...delivery),
   })
+}
+
+/** The words of gcc and of clang. */
+const LACKS_VALUE = /error: (?:missing .* (?:to|after) |argument to .* is missing)/
+
+/**
+ * Finds the source and the outputs of a compile whose options need not be listed. A mistake costs only the cache, because
+ * the observer sees what is really read and written.
+ */
+async function parseObserved(
+  { files, drivers }: CcComponents & CcObserving,
+  { hello, env }: Call,
+  toolchain: Toolchain,
+): Promise<CompileInvocation | undefined> {
+  const call = { ...hello, family: toolchain.family, toolchain, env }
+  const args = expandResponseFiles(hello.args, hello.cwd, files)
+  // Outputs come and go between builds. A record has its own checks for them, and for the inputs.
+  const typeOf = (name: string) => unnoted(() => disk.typeOf(inFolder(hello.cwd, name)))
+  // A dry run would take a pipe's contents from the compile.
+  const isPipe = (name: string) =>
+    /^[^-]/.test(name) && name !== NULL_DEVICE && (isDevice(name) || typeOf(name) === 'other')
+  if (typeof args === 'string' || args.some((arg) => !/^-[DI]/.test(arg) && arg.split(/[=,@]/).some(isPipe)))
+    return undefined
+  let parsed = parseInvocation({ ...call, tolerance: observedLocally() }, files)
+  if (parsed.kind === 'local' && parsed.reason === 'several-sources') {
+    // What looks like another input may be an option's value. The driver misses it if that option comes last.
+    const withValues: string[] = []
+    const { options } = parseCommandLine(call.family, args, compilesCxx(call), observedLocally())
+    for (const option of unlistedAmong(options)) {
+      const [name = '', value] = option.args
+      if (value !== undefined || args[args.indexOf(name) + 1]?.startsWith('-') !== false) continue
+      const run = await drivers.run(call, { args: [...dryRunOf([], 'c'), name] })
+      if (LACKS_VALUE.test(run?.diagnostics ?? '')) withValues.push(name)
+    }
+    parsed = parseInvocation({ ...call, tolerance: observedLocally(withValues) }, files)
+  }
+  return parsed.kind === 'compile' && parsed.mode !== 'link' ? parsed : undefined
 }
 
 /** The commands that the options lead to, with what specs and configuration files add. */

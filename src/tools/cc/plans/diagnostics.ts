@@ -9,8 +9,7 @@ import type { CcComponents } from '../components.ts'
 import { diagnosticsFormatFor, WITH_LINKS, withoutRecordedOptions } from '../diagnostics/choose-format.ts'
 import { type Ask, knownColours, knownLocale, probeColours, probeLocale } from '../diagnostics/diagnostics-probe.ts'
 import { DECIDES_LINKS, showsLinks, withLinks } from '../diagnostics/gcc-links.ts'
-import { isEnglishLocale, localeByName } from '../diagnostics/message-locale.ts'
-import { printsAlikeElsewhere } from '../diagnostics/plain-locale.ts'
+import { isEnglishLocale, localeByName, printsAlikeElsewhere } from '../diagnostics/message-locale.ts'
 import { FAMILIES } from '../families/families.ts'
 
 /** Determines the diagnostics format that a call's terminal and locale require. */

@@ -10,7 +10,7 @@ import { compilerFamily, isCxxDriver } from '../../../../../src/toolchain/compil
 import { isConfigureTest } from '../../../../../src/tools/cc/calls/configure-test.ts'
 import { isShippedVariable, shippedEnvironment } from '../../../../../src/tools/cc/calls/environment.ts'
 import { isRefusedEnvironment } from '../../../../../src/tools/cc/calls/refused-environment.ts'
-import { printsAlikeElsewhere } from '../../../../../src/tools/cc/diagnostics/plain-locale.ts'
+import { printsAlikeElsewhere } from '../../../../../src/tools/cc/diagnostics/message-locale.ts'
 
 test('a compiler’s family and language are told by the end of its name', () => {
   const TOLD: readonly (readonly [string, ReturnType<typeof compilerFamily>, boolean])[] = [

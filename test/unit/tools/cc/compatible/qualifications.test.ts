@@ -8,15 +8,15 @@ import { silentLog } from '../../../../../src/base/log.ts'
 import type { AnnouncedToolchain } from '../../../../../src/protocols/announcement.ts'
 import type { PeerId } from '../../../../../src/protocols/mesh.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
-import { EarlyProbes } from '../../../../../src/tools/cc/compatible/early-probes.ts'
+import { earlyProbes } from '../../../../../src/tools/cc/compatible/early-probes.ts'
 import type { CompileNeeds } from '../../../../../src/tools/cc/compatible/options.ts'
+import type { CompilerUse } from '../../../../../src/tools/cc/compatible/qualifications.ts'
 import {
   PROBE_AWAITED_MS,
   PROBES_AT_ONCE,
   Qualifications,
 } from '../../../../../src/tools/cc/compatible/qualifications.ts'
-import type { CompatibleClient, CompilerUse } from '../../../../../src/tools/cc/compatible/qualified-compilers.ts'
-import type { Probe, ProbeFailure } from '../../../../../src/tools/cc/compatible/run-probe.ts'
+import type { CompatibleClient, Probe, ProbeFailure } from '../../../../../src/tools/cc/compatible/run-probe.ts'
 import { llvmMajorOf } from '../../../../../src/tools/cc/toolchain/llvm-version.ts'
 import { SimClock } from '../../../../sim/clock.ts'
 import { announcementOf } from '../../../scheduler/peers/announcements.ts'
@@ -82,7 +82,7 @@ function mesh(compilers: Record<string, readonly string[]>, outcome?: (probe: Pr
     /** Lets a minute pass between builds. */
     idle: async (defaults: readonly CompilerUse[] = [], mayProbe = () => true) => {
       const components = { clock, log: silentLog, qualifications: node, defaultUses: async () => defaults, mayProbe }
-      await Promise.all([new EarlyProbes(components).look(), clock.run(MINUTE_MS)])
+      await Promise.all([earlyProbes(components)(), clock.run(MINUTE_MS)])
     },
     states: (build?: string) => node.states(build)?.map(({ state }) => state),
     /** Asks, and asks again when the probes have ended. */
