@@ -18,7 +18,7 @@ import type { RequestHandler } from '../worker/worker-tool.ts'
 import type { ClientHost, WorkerHost } from './host.ts'
 
 /** All that is special about one tool. */
-export interface ToolDefinition {
+export interface ToolDefinition<Client = Pick<ToolClient, 'toolFor'>> {
   readonly programs: {
     readonly names: readonly string[]
     /** A compiler is also caught outside PATH, and `hgbuild NAME …` is a single call instead of a build. */
@@ -31,7 +31,7 @@ export interface ToolDefinition {
   readonly toolchains: ToolchainKind
   readonly check?: ToolCheck
   /** Each half is created once for a node, and builds its own components. */
-  client(host: ClientHost): ToolClient
+  client(host: ClientHost): Client
   worker(host: WorkerHost): ToolWorker
   /** Describes a call that ran without a plan, by its command line alone. */
   describe(call: Call): Described
@@ -75,23 +75,23 @@ export interface ToolCheck {
   run(launcherPath: string): { readonly found: string; readonly todo?: string } | undefined
 }
 
-/** The half that serves this machine's builds. */
+/** The half that serves this machine's builds. All but the default tool have only `toolFor`. */
 export interface ToolClient {
   toolFor(call: Call): Tool
   /** Handlers for the requests of `hg` and `hgbuild`, by request name. */
-  readonly answers?: readonly (readonly [string, (args: unknown) => unknown])[]
-  /** Only the default tool gets the calls of unknown programs. */
-  readonly wrappers?: WrapperFollower | undefined
+  readonly answers: readonly (readonly [string, (args: unknown) => unknown])[]
+  /** For the calls of unknown programs. */
+  readonly wrappers: WrapperFollower
   /** Called with what `hgbuild` says about a build. */
-  buildBegins?(beginning: unknown): void
+  buildBegins(beginning: unknown): void
   /** Called for the calls of every tool. */
-  noteCall?(hello: LauncherHello): void
+  noteCall(hello: LauncherHello): void
   /** Called when a launcher has repeated a link from the result with this key. */
-  noteRepeatedLink?(key: ActionKey): void
-  treeRefused?(peer: PeerId, toolchain: ToolchainId): void
+  noteRepeatedLink(key: ActionKey): void
+  treeRefused(peer: PeerId, toolchain: ToolchainId): void
   /** Drops the cached information about local files. */
-  forget?(): void
-  start?(): Promise<void>
+  forget(): void
+  start(): Promise<void>
 }
 
 /** The half that serves peers. */

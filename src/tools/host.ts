@@ -1,7 +1,4 @@
 import type { ByteBudget } from '../base/async/byte-budget.ts'
-import type { Clock } from '../base/clock.ts'
-import type { Logger } from '../base/log.ts'
-import type { Random } from '../base/random.ts'
 import type { Cache } from '../cache/cache.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import type { BlobStore } from '../cache/store/blob-store.ts'
@@ -9,7 +6,6 @@ import type { QuietTimes } from '../cache/store/quiet-times.ts'
 import type { ToolComponents } from '../execution/planning/components.ts'
 import type { ServingComponents } from '../execution/serving/components.ts'
 import type { NodeState } from '../inputs/node-state.ts'
-import type { PathTable } from '../inputs/path-table.ts'
 import type { Announcement } from '../protocols/announcement.ts'
 import type { Mesh, PeerId } from '../protocols/mesh.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
@@ -19,13 +15,9 @@ import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
 import type { ToolchainRegistry } from '../toolchain/toolchain-registry.ts'
 
 /** What a node offers to both halves of a tool. */
-interface Host {
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
+interface Host extends Pick<ToolComponents, 'clock' | 'random' | 'log' | 'table'> {
   readonly stateDirectory: string
   readonly scratchFolder: string
-  readonly table: PathTable
   readonly processes: ToolchainProcesses
   readonly queries: Queries
   readonly toolchains: ToolchainRegistry

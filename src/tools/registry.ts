@@ -1,4 +1,4 @@
-import { DEFAULT_TOOL, TOOL_NAMES, type ToolName, toolOf } from '../base/programs/tool-names.ts'
+import { TOOL_NAMES, type ToolName, toolOf } from '../base/programs/tool-names.ts'
 import type { Described } from '../contract/tool.ts'
 import type { Call } from '../execution/calls/call.ts'
 import type { NamedPathsOf } from '../execution/calls/named-paths.ts'
@@ -15,32 +15,10 @@ import { RUSTC } from './rustc/definition.ts'
 export const TOOLS = { cc: CC, 'clang-tidy': CLANG_TIDY, rustc: RUSTC, nvcc: NVCC } as const
 
 /** Creates the client's half of every tool, and combines them. */
-export function createClients(host: ClientHost) {
-  const clients = forEachTool((tool) => tool.client(host))
-  const all = Object.values(clients)
-  return {
-    toolFor: (call: Call) => clients[toolOf(call.hello.compiler)].toolFor(call),
-    answers: all.flatMap(({ answers = [] }) => answers),
-    wrappers: clients[DEFAULT_TOOL].wrappers,
-    buildBegins(beginning) {
-      for (const client of all) client.buildBegins?.(beginning)
-    },
-    noteCall(hello) {
-      for (const client of all) client.noteCall?.(hello)
-    },
-    noteRepeatedLink(key) {
-      for (const client of all) client.noteRepeatedLink?.(key)
-    },
-    treeRefused(peer, toolchain) {
-      for (const client of all) client.treeRefused?.(peer, toolchain)
-    },
-    forget() {
-      for (const client of all) client.forget?.()
-    },
-    async start() {
-      for (const client of all) await client.start?.()
-    },
-  } satisfies ToolClient
+export function createClients(host: ClientHost): ToolClient {
+  const main = CC.client(host)
+  const clients = forEachTool((tool) => (tool === CC ? main : tool.client(host)))
+  return { ...main, toolFor: (call) => clients[toolOf(call.hello.compiler)].toolFor(call) }
 }
 
 /** Commands are no calls of a known program, so their tool stands apart. */

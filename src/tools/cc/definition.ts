@@ -1,6 +1,6 @@
 import { allHomes } from '../../base/system/user-home.ts'
 import { disk } from '../../inputs/reads.ts'
-import type { ToolDefinition } from '../definition.ts'
+import type { ToolClient, ToolDefinition } from '../definition.ts'
 import { gccStylePaths } from '../shared/named-paths.ts'
 import { OBSERVER_CHECK } from '../shared/observed/observer-check.ts'
 import { namedSources } from './calls/named-sources.ts'
@@ -18,7 +18,7 @@ import { identifyToolchain } from './toolchain/toolchain-identity.ts'
 import { ccWorker } from './worker/cc-worker.ts'
 
 /** gcc and clang, with their link-time optimization, `clang-scan-deps` and `hgbuild --target`. */
-export const CC: ToolDefinition = {
+export const CC: ToolDefinition<ToolClient> = {
   programs: { names: ['cc', 'gcc', 'c++', 'g++', 'clang', 'clang++'], isCompiler: true, startedBy: [] },
   guessedExtensions: SOURCE_EXTENSIONS,
   toolchains: {

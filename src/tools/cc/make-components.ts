@@ -1,6 +1,8 @@
 import { join } from 'node:path'
+import { lruCache } from '../../base/collections/lru-cache.ts'
 import { oncePerObject } from '../../base/collections/memoize.ts'
 import { OFFLOADS_EAGERLY } from '../../base/limits/eager-offload.ts'
+import { OPTION_SETS_MAX } from '../../base/limits/limits.ts'
 import { systemStateFile } from '../../base/state/saved-state.ts'
 import { stateFile } from '../../base/state/state-files.ts'
 import { LookupThrottle } from '../../execution/serving/lookup-throttle.ts'
@@ -8,7 +10,7 @@ import { disk } from '../../inputs/reads.ts'
 import { observerBeside } from '../../observer/observer-program.ts'
 import type { ClientHost } from '../host.ts'
 import { vouchedFor } from './calls/unlisted-options.ts'
-import { driverQueries } from './compatible/driver-queries.ts'
+import { driverQueries } from './compatible/driver-defaults.ts'
 import { startQualification } from './compatible/start-qualification.ts'
 import type { GroupComponents, LinkComponents } from './components.ts'
 import { GroupVerdicts } from './grouped/group-verdicts.ts'
@@ -22,7 +24,7 @@ import { LinkInputs } from './links/link-inputs.ts'
 import { LinkResults } from './links/link-results.ts'
 import { probeLinker } from './links/mach-o/linker-probe.ts'
 import { LinkerVerdicts } from './links/mach-o/linker-verdicts.ts'
-import { ccObserving } from './observed/components.ts'
+import type { PortableOptions } from './observed/components.ts'
 import { CompatibleLedger } from './plans/compatible-ledger.ts'
 import { LinkCosts } from './plans/link-costs.ts'
 import { ScannerChecks } from './plans/scanner-checks.ts'
@@ -67,17 +69,14 @@ export const ccComponents = oncePerObject((host: ClientHost) => {
   })
   stops.add(() => scanCache.stop())
   const drivers = new Drivers(host)
-  const scannerChecks = new ScannerChecks({
-    clock,
-    log,
-    nodeState: host.nodeState,
-    file: stateFile(log, stateDirectory, 'scanner-checks.cbor'),
-  })
+  const file = stateFile(log, stateDirectory, 'scanner-checks.cbor')
+  const scannerChecks = new ScannerChecks({ clock, log, nodeState: host.nodeState, file })
   stops.add(() => scannerChecks.stop())
   const observerDirectory = observerBeside(host.launcherPath)
+  const portableOptions = lruCache<string, PortableOptions>(OPTION_SETS_MAX)
   return {
     ...host,
-    observing: observerDirectory ? ccObserving({ ...host, drivers, observerDirectory }) : undefined,
+    observing: observerDirectory ? { ...host, drivers, observerDirectory, portableOptions } : undefined,
     vouched: vouchedFor(settings.safeOptions),
     files: disk,
     trees,

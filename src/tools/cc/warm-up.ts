@@ -2,9 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { STORES } from '../../action/shown-paths.ts'
 import { pause } from '../../base/async/repeat.ts'
-import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
-import type { Logger } from '../../base/log.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import type { Tool } from '../../contract/tool.ts'
 import { callOf } from '../../execution/calls/call.ts'
@@ -13,13 +11,11 @@ import { pathFolders } from '../../toolchain/program-folders.ts'
 import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
 import { findDriver, findInPath } from '../../toolchain/toolchain-driver.ts'
 import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
+import type { ClientHost } from '../host.ts'
 
-export interface WarmUpComponents {
-  readonly clock: Clock
-  readonly log: Logger
+export interface WarmUpComponents extends Pick<ClientHost, 'clock' | 'log' | 'reports'> {
   readonly tool: Pick<Tool, 'plan'>
   readonly toolchains: Pick<ToolchainRegistry, 'knows'>
-  readonly reports: { hasAny(): boolean }
 }
 
 export interface WarmUpInit {

@@ -1,6 +1,7 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { DependencyOptions } from './dependency-options.ts'
-import type { ClassifiedOption, Language, ModuleUse } from './invocation.ts'
+import type { ClassifiedOption, CompilerCall, Language, ModuleUse } from './invocation.ts'
+import type { FileReader } from './local-files.ts'
 
 /** A command line with its arguments classified. Where it will run is decided later. */
 export type CommandLine = { readonly [Field in keyof ClassifiedLine]: Readonly<ClassifiedLine[Field]> }
@@ -43,4 +44,13 @@ export class ClassifiedLine {
   refusal: LocalReason | undefined
   /** The option that gave that reason, if a single one did. */
   refusedOption: string | undefined
+}
+
+/** A call with its classified command line. */
+export interface ParsedCall {
+  readonly call: CompilerCall
+  readonly files: FileReader
+  /** With response files expanded. */
+  readonly args: readonly string[]
+  readonly line: CommandLine
 }

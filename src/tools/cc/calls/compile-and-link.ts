@@ -2,10 +2,9 @@ import { sha256 } from '../../../base/data/digest.ts'
 import { baseName, inFolder, isDevice, isFileName, withSuffix } from '../../../base/paths/file-name.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
-import type { CommandLine } from './classified-line.ts'
+import type { CommandLine, ParsedCall } from './classified-line.ts'
 import { hasDependencyOptions } from './dependency-options.ts'
 import type { ClassifiedOption, CompilerCall, Invocation, SeparateCalls } from './invocation.ts'
-import type { FileReader } from './local-files.ts'
 import { outputsCollide } from './local-files.ts'
 import { inputKind } from './source-language.ts'
 
@@ -43,12 +42,8 @@ export function mayHaveLinkerScript({ options, linkerInputs }: Pick<CommandLine,
  * Splits a call that compiles and links into one compile for each source and a link, if these do the same. The objects
  * are hidden files beside the output. Their names are part of cache keys, so they are the same in every build.
  */
-function compilesAndLink(
-  { args, cwd, family }: CompilerCall,
-  files: Pick<FileReader, 'exists' | 'identify'>,
-  line: CommandLine,
-  headers: readonly string[],
-): SeparateCalls | undefined {
+function compilesAndLink({ call, files, line }: ParsedCall, headers: readonly string[]): SeparateCalls | undefined {
+  const { args, cwd, family } = call
   const { sources, output = 'a.out', options, dependencies, refusal, suffixes, namedOutputs, architectures } = line
   const names = sources.map(({ name }) => name)
   if (refusal !== undefined || suffixes.length + namedOutputs.length + architectures > 0) return undefined
@@ -87,23 +82,17 @@ export function needsOneCall({ trait, stage, args: [option = ''] }: ClassifiedOp
  * same. `parse` classifies each of them.
  */
 export function separateCalls(
-  call: CompilerCall,
-  files: Pick<FileReader, 'exists' | 'identify'>,
-  line: CommandLine,
+  parsed: ParsedCall,
   parse: (call: CompilerCall) => Invocation,
 ): SeparateCalls | undefined {
-  const split = line.mode === 'link' ? compilesAndLink : separateCompiles
-  const calls = split(call, files, line, trailingHeaders(call, line))
+  const { call, line } = parsed
+  const calls = (line.mode === 'link' ? compilesAndLink : separateCompiles)(parsed, trailingHeaders(call, line))
   return calls?.compiles.every((args) => isPlainCompile(parse({ ...call, args }))) ? calls : undefined
 }
 
 /** Splits `-c a.c b.c`. Drivers compile each source independently and continue after one that fails. */
-function separateCompiles(
-  call: CompilerCall,
-  files: Pick<FileReader, 'exists'>,
-  { sources, mode, output, linkerInputs, readsStdin, explicitLanguage, options, dependencies, refusal }: CommandLine,
-  headers: readonly string[],
-): SeparateCalls | undefined {
+function separateCompiles({ call, files, line }: ParsedCall, headers: readonly string[]): SeparateCalls | undefined {
+  const { sources, mode, output, linkerInputs, readsStdin, explicitLanguage, options, dependencies, refusal } = line
   const { args, cwd } = call
   const names = sources.map(({ name }) => name)
   if (names.length < 2 || mode !== 'object' || output !== undefined || refusal !== undefined) return undefined

@@ -11,13 +11,12 @@ import {
   withSuffix,
 } from '../../../base/paths/file-name.ts'
 import { FAMILIES } from '../families/families.ts'
-import { compilesCxx, isAppleTarget, targetOf } from './call-target.ts'
-import type { CommandLine } from './classified-line.ts'
+import { compilesCxx, isAppleTarget, takesDeploymentTargetFromEnvironment, targetOf } from './call-target.ts'
+import type { CommandLine, ParsedCall } from './classified-line.ts'
 import { parseCommandLine } from './command-line.ts'
 import { linesOfSources, mayHaveLinkerScript, separateCalls, warnsInLink } from './compile-and-link.ts'
 import { isConfigureTest, isStdinTest } from './configure-test.ts'
 import { DependencyOptions, dependencyOutput, hasDependencyOptions } from './dependency-options.ts'
-import { takesDeploymentTargetFromEnvironment } from './deployment-target.ts'
 import {
   type CompileInvocation,
   type CompilerCall,
@@ -35,14 +34,6 @@ import { expandResponseFiles, unreadArgs } from './response-file.ts'
 import { argsOf, sharedOptions } from './shared-options.ts'
 import { isPreprocessed } from './source-language.ts'
 import { treeNeed } from './tree-needs.ts'
-
-interface ParsedCall {
-  readonly call: CompilerCall
-  readonly files: FileReader
-  /** With response files expanded. */
-  readonly args: readonly string[]
-  readonly line: CommandLine
-}
 
 /**
  * Classifies a compiler call as a distributable compile or as a local call with a reason. File access is minimal: it
@@ -202,12 +193,13 @@ function localOnlyCall(parsed: ParsedCall): CompileInvocation | undefined {
   return more || !files.mayBeReplaced(inFolder(call.cwd, invocation.output)) ? undefined : invocation
 }
 
-function severalCompiles({ call, files, args, line }: ParsedCall): LocalInvocation | undefined {
+function severalCompiles(parsed: ParsedCall): LocalInvocation | undefined {
+  const { call, files, args, line } = parsed
   const isSeveral = line.sources.length > 1
   // Other calls that link one source are compiles of the mode `link`.
   const isLink = line.mode === 'link' && (isSeveral || line.options.some(({ trait }) => trait === 'one-call'))
   if (!(isSeveral || isLink) || args !== call.args || (isLink && writesDsym(call, line))) return undefined
-  const separate = separateCalls(call, files, line, (one) => parseInvocation(one, files))
+  const separate = separateCalls(parsed, (one) => parseInvocation(one, files))
   return separate && { ...local(isSeveral ? 'several-sources' : 'not-a-compile'), separate }
 }
 
@@ -303,7 +295,7 @@ function readCompile(parsed: ParsedCall): Invocation {
     extraInputs: [...line.namedInputs, ...line.precompiled, ...profileInputs(line.profilesUsed, profiled)],
     precompiled: line.precompiled,
     ...(modules && { modules }),
-    ...treeNeed({ call, files, line, language, dependency: requested }),
+    ...treeNeed({ ...parsed, language, dependency: requested }),
     dependency,
     options: sharedOptions(options),
     args,

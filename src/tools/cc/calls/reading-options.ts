@@ -20,3 +20,8 @@ function writesFile(match: OptionMatch | undefined): boolean {
   if ('role' in meaning && meaning.role === 'modules') return /^-f(?:deps-|module-output)/.test(name)
   return 'role' in meaning ? meaning.role === 'time-trace' : meaning.writes !== undefined || meaning.names === 'output'
 }
+
+/** The arguments of a compile's options. Unless the call links, those for the linker stay, so that clang still warns of them. */
+export function argsWithoutLink({ mode, options }: CompileInvocation): readonly string[] {
+  return options.flatMap(({ stage, args }) => (mode === 'link' && stage === 'link' ? [] : args))
+}

@@ -5,16 +5,11 @@ import { NEEDS_TREE } from '../cause-advice.ts'
 import { FAMILIES } from '../families/families.ts'
 import { sanitizerLists } from '../includes/sanitizer-lists.ts'
 import { compilesCxx } from './call-target.ts'
-import type { CommandLine } from './classified-line.ts'
-import { CAUSE_MAX_LENGTH, type CompileInvocation, type CompilerCall, type OptionTrait } from './invocation.ts'
-import type { FileReader } from './local-files.ts'
+import type { ParsedCall } from './classified-line.ts'
+import { CAUSE_MAX_LENGTH, type CompileInvocation, type OptionTrait } from './invocation.ts'
 import { isPreprocessed } from './source-language.ts'
 
-interface Compile extends Pick<CompileInvocation, 'language' | 'dependency'> {
-  readonly call: CompilerCall
-  readonly files: FileReader
-  readonly line: CommandLine
-}
+type Compile = ParsedCall & Pick<CompileInvocation, 'language' | 'dependency'>
 
 /** Why a compile needs an input tree and cannot use preprocessed mode, if it does. */
 export function treeNeed(compile: Compile): TreeNeed {

@@ -1,3 +1,4 @@
+import type { RemoteRequest } from '../../../execution/remote/shipment.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import type { DriverDefaults } from './driver-defaults.ts'
 import { compileOptions, selectsTarget } from './options.ts'
@@ -20,10 +21,7 @@ function localArgs({ mode, options, language, source }: CompileInvocation): read
 }
 
 /** A compile request for a compatible compiler. Its paths are fixed, so that they are valid on every platform. */
-export interface WorkerCommand {
-  readonly args: readonly string[]
-  readonly cwd: string
-  readonly env: readonly string[]
+export interface WorkerCommand extends Pick<RemoteRequest, 'args' | 'cwd' | 'env'> {
   /** The object alone. */
   readonly outputs: readonly [string]
   /** Where the preprocessed source is placed. */

@@ -1,12 +1,9 @@
-import type { Clock } from '../../../base/clock.ts'
 import { messageOf } from '../../../base/errors.ts'
-import type { Logger } from '../../../base/log.ts'
+import type { ClientHost } from '../../host.ts'
 import type { CompilerUse, Qualifications } from './qualifications.ts'
 import type { CompatibleClient } from './run-probe.ts'
 
-export interface EarlyProbesComponents {
-  readonly clock: Pick<Clock, 'now'>
-  readonly log: Logger
+export interface EarlyProbesComponents extends Pick<ClientHost, 'clock' | 'log'> {
   readonly qualifications: Pick<Qualifications, 'probeEarly' | 'recentUses'>
   /** This machine's default compilers, if every build may use compatible ones. */
   readonly defaultUses: () => Promise<readonly CompilerUse[]>

@@ -15,7 +15,7 @@ import type { FileReader } from '../calls/local-files.ts'
 import { parseInvocation } from '../calls/parse-invocation.ts'
 import { preprocessArgs, workerCommand } from './commands.ts'
 import { compatibleText } from './compatible-text.ts'
-import type { DriverQueries } from './driver-queries.ts'
+import type { DriverQueries } from './driver-defaults.ts'
 import type { CompileNeeds } from './options.ts'
 import { C_PROBE, CXX_PROBE, PEER_HALF, PROBE_PASSED } from './probe-sources.ts'
 

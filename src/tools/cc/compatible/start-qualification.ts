@@ -11,7 +11,7 @@ import type { ToolchainRegistry } from '../../../toolchain/toolchain-registry.ts
 import type { ClientHost } from '../../host.ts'
 import { Drivers } from '../toolchain/drivers.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
-import { driverQueries } from './driver-queries.ts'
+import { driverQueries } from './driver-defaults.ts'
 import { earlyProbes } from './early-probes.ts'
 import { type ProbeListing, probeStatus } from './probe-listing.ts'
 import type { CompilerUse } from './qualifications.ts'

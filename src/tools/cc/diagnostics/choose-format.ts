@@ -27,17 +27,15 @@ export function diagnosticsFormatFor(audience: Audience, messageLocale: MessageL
 /** Options that make the compiler decide by inspecting its own stderr. */
 const DECIDES_THERE = /^-fdiagnostics-(?:color|urls)=auto/
 
-function formatOfGcc(
-  { toolchain, args, env, stderrIsTerminal }: Audience,
-  messageLocale: MessageLocale,
-): DiagnosticsFormat | undefined {
+function formatOfGcc(audience: Audience, messageLocale: MessageLocale): DiagnosticsFormat | undefined {
+  const { toolchain, args, env, stderrIsTerminal } = audience
   if (messageLocale === 'other') return undefined
   const coloured = stderrIsTerminal && (env.get('TERM') ?? 'dumb') !== 'dumb'
   if (coloured && majorVersion(toolchain) < FIRST_WITH_COLOURS) return undefined
   const colours = env.get('GCC_COLORS')
   const usesColours = coloured || args.some((option) => option.startsWith('-fdiagnostics-color'))
   return {
-    args: coloured ? ['-fdiagnostics-color=always', ...(asksForLinks(toolchain, args, env) ? [WITH_LINKS] : [])] : [],
+    args: coloured ? ['-fdiagnostics-color=always', ...(asksForLinks(audience) ? [WITH_LINKS] : [])] : [],
     env: [
       ...(messageLocale === 'ascii' ? ['LC_ALL=C'] : []),
       ...(usesColours && colours !== undefined ? [`GCC_COLORS=${colours}`] : []),
@@ -46,11 +44,7 @@ function formatOfGcc(
 }
 
 /** Whether gcc must generate the links itself, because `withLinks` cannot reproduce those of newer versions. */
-function asksForLinks(
-  toolchain: Audience['toolchain'],
-  args: readonly string[],
-  env: ReadonlyMap<string, string>,
-): boolean {
+function asksForLinks({ toolchain, args, env }: Audience): boolean {
   if (majorVersion(toolchain) <= LAST_WITH_PLAIN_LINKS || !showsLinks(toolchain, env)) return false
   return !env.has('GCC_URLS') && !args.some((option) => DECIDES_LINKS.test(option))
 }

@@ -37,10 +37,20 @@ export async function probeLocale(
   env: ReadonlyMap<string, string>,
   ask: Ask,
 ): Promise<ProbedFormat | undefined> {
-  const installed = localeByName(env, toolchain).sure ? '' : installedLocales(env)
+  const { messageLocale, sure } = localeByName(env, toolchain)
+  const installed = sure ? '' : installedLocales(env)
+  const speak = majorVersion(toolchain) < FIRST_WITH_LINKS ? SPEAK : [...SPEAK, '-fdiagnostics-urls=always']
+  const localeIn = async (own: string): Promise<MessageLocale> => {
+    if (own === (await ask(speak, IN_UTF8))) return 'utf8'
+    return own === (await ask(speak, ['LC_ALL=C'])) ? 'ascii' : 'other'
+  }
   return queries.ask<(ProbedFormat & { readonly installed: string }) | undefined>({
     ...localeQuery(toolchain, env),
-    parse: () => listen(toolchain, env, ask).then((probed) => probed && { ...probed, installed }),
+    async parse() {
+      const own = await ask(speak, [])
+      if (own === undefined) return undefined
+      return { messageLocale: sure ? messageLocale : await localeIn(own), manual: manualIn(own, toolchain), installed }
+    },
     // A probe fails if its launcher exits, so the next caller probes again.
     holds: (known) => known?.installed === installed,
   })
@@ -63,21 +73,6 @@ export async function probeColours(
   noting()?.addObstacle('the installed terminal descriptions may change')
   const parse = async () => usesColours((await ask(COLOURS_QUERY.args, COLOURS_QUERY.env)) ?? '')
   return queries.ask({ ...coloursQuery(toolchain, env), parse, holds: (known) => known !== undefined })
-}
-
-async function listen(
-  toolchain: Toolchain,
-  env: ReadonlyMap<string, string>,
-  ask: Ask,
-): Promise<ProbedFormat | undefined> {
-  const speak = majorVersion(toolchain) < FIRST_WITH_LINKS ? SPEAK : [...SPEAK, '-fdiagnostics-urls=always']
-  const own = await ask(speak, [])
-  if (own === undefined) return undefined
-  const manual = manualIn(own, toolchain)
-  const { messageLocale, sure } = localeByName(env, toolchain)
-  if (sure) return { messageLocale, manual }
-  if (own === (await ask(speak, IN_UTF8))) return { messageLocale: 'utf8', manual }
-  return { messageLocale: own === (await ask(speak, ['LC_ALL=C'])) ? 'ascii' : 'other', manual }
 }
 
 /** Makes gcc print a compiler warning, a preprocessor warning and quoted text, without writing any file. */

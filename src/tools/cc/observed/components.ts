@@ -1,5 +1,4 @@
-import { type LruCache, lruCache } from '../../../base/collections/lru-cache.ts'
-import { OPTION_SETS_MAX } from '../../../base/limits/limits.ts'
+import type { LruCache } from '../../../base/collections/lru-cache.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { Queries } from '../../../toolchain/queries.ts'
 import type { ListedInput } from '../../shared/input-lists.ts'
@@ -19,8 +18,4 @@ export interface CcObserving extends ObservingComponents {
   readonly drivers: Pick<Drivers, 'run'>
   readonly queries: Queries
   readonly portableOptions: LruCache<string, PortableOptions>
-}
-
-export function ccObserving(components: ObservingComponents & Pick<CcObserving, 'drivers' | 'queries'>): CcObserving {
-  return { ...components, portableOptions: lruCache(OPTION_SETS_MAX) }
 }

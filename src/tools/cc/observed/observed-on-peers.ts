@@ -97,10 +97,8 @@ export async function distributionOf(
       if (tree === undefined || baseline === undefined) return
       const { path } = firstBeyondTree(table, tree, beyondBaseline(accesses, baseline.accesses)) ?? {}
       if (path !== undefined) return log.debug('an observed compile needs more than its input tree', { path })
-      portableOptions.set(key, {
-        variables: variables.filter((each) => !baseline.variables.includes(each)),
-        pausedUntil: new Map(),
-      })
+      const further = variables.filter((each) => !baseline.variables.includes(each))
+      portableOptions.set(key, { variables: further, pausedUntil: new Map() })
     },
   }
 }
@@ -160,11 +158,8 @@ function remotePlan(
     actionFor(action, peer) {
       if (prepared === undefined || !isAble(peer)) return undefined
       const { root: _, ...request } = prepared.tree.request
-      return {
-        ...action,
-        command: { ...request, outputs: [...request.outputs, OBSERVER_LOG] },
-        inputs: prepared.tree.shipment,
-      }
+      const command = { ...request, outputs: [...request.outputs, OBSERVER_LOG] }
+      return { ...action, command, inputs: prepared.tree.shipment }
     },
 
     async accept(answer, { outputs }, peer) {

@@ -22,6 +22,7 @@ import { unlistedAmong } from '../calls/unlisted-options.ts'
 import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
 import { isReproducible } from '../plans/comparison.ts'
+import type { QueriedCompile } from '../plans/concrete-call.ts'
 import { writeOutputs } from '../plans/delivery.ts'
 import { readerOf } from '../plans/diagnostics.ts'
 import { decisionIn, NAMES_INPUT } from '../toolchain/driver-decision.ts'
@@ -55,12 +56,12 @@ export async function planObserved(
   const components = Object.assign({}, given, given.observing)
   const invocation = await parseObserved(components, call, toolchain)
   if (invocation === undefined) return refused
-  const dryRun = await dryRunFor(components, call, toolchain, invocation)
+  const compile = { call, toolchain, invocation }
+  const dryRun = await dryRunFor(components, compile)
   if (dryRun?.exitCode !== 0) return refused
 
-  const command = commandOf(call, toolchain, invocation, dryRun)
-  const uncached =
-    objectionTo(components, call, invocation, dryRun) ?? (await objectionToObserving(components, command))
+  const command = commandOf(compile, dryRun)
+  const uncached = objectionTo(components, compile, dryRun) ?? (await objectionToObserving(components, command))
   if (uncached !== undefined) return { ...refused, uncached }
   // gcc's specs files may add options that decide what it records.
   const stageOptions = dryRun.commands.flat().filter((arg) => /^-(?:g|flto|frecord|fverbose)/.test(arg))
@@ -122,25 +123,15 @@ async function parseObserved(
 }
 
 /** The commands that the options lead to, with what specs and configuration files add. */
-function dryRunFor(
-  { drivers }: CcObserving,
-  { hello, env, began }: Call,
-  toolchain: Toolchain,
-  { options, language }: CompileInvocation,
-): Promise<DriverRun | undefined> {
+function dryRunFor({ drivers }: CcObserving, compile: QueriedCompile): Promise<DriverRun | undefined> {
+  const { call, toolchain, invocation } = compile
+  const { options, language } = invocation
   const kept = options.flatMap(({ args, unlisted }) => (!unlisted && NAMES_INPUT.test(args[0] ?? '') ? [] : args))
-  return drivers.run(
-    { ...hello, toolchain, env, after: began.now },
-    { args: [...dryRunOf([], language), ...kept], inputs: [hello.cwd] },
-  )
+  const driver = { ...call.hello, toolchain, env: call.env, after: call.began.now }
+  return drivers.run(driver, { args: [...dryRunOf([], language), ...kept], inputs: [call.hello.cwd] })
 }
 
-function commandOf(
-  call: Call,
-  toolchain: Toolchain,
-  invocation: CompileInvocation,
-  { commands, stderr }: DriverRun,
-): ObservedCommand {
+function commandOf({ call, toolchain, invocation }: QueriedCompile, { commands, stderr }: DriverRun): ObservedCommand {
   return {
     call,
     toolchain,
@@ -170,8 +161,7 @@ function revisionOf({ family, options }: CompileInvocation): readonly string[] {
 /** What the dry run shows to be beyond the observer. Such a call is not even traced, since that could change it. */
 function objectionTo(
   { table }: CcObserving,
-  { hello, env }: Call,
-  { args }: CompileInvocation,
+  { call: { hello, env }, invocation: { args } }: QueriedCompile,
   { commands, files }: DriverRun,
 ): Uncached | undefined {
   const programs = commands.map(([name = '']) =>

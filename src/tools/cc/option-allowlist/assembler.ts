@@ -1,8 +1,8 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
-import { isProcessorName, matchOption, type OptionRow, optionTable, PROCESSOR_OPTIONS, pathUseOf } from './option.ts'
+import { isProcessorName, matchOption, optionTable, PROCESSOR_OPTIONS, pathUseOf } from './option.ts'
 
 /** Options passed with `-Wa,`. A remote assembler may read only its own input. */
-const ASSEMBLER_ROWS: readonly OptionRow[] = [
+const ASSEMBLER_OPTIONS = optionTable([
   { none: '--execstack --noexecstack --fatal-warnings --warn --no-warn -W', stage: 'compile', paths: 'none' },
   { none: '--32 --64 --x32 --divide --relax --no-relax -L --keep-locals', stage: 'compile' },
   { none: '--strip-local-absolute --reduce-memory-overheads', stage: 'compile' },
@@ -16,9 +16,7 @@ const ASSEMBLER_ROWS: readonly OptionRow[] = [
   { glued: '--generate-missing-build-notes= --hash-size=', stage: 'compile', plain: true },
   { glued: '-a -o --MD --statistics', local: 'extra-output' },
   { glued: '-I', local: 'extra-input' },
-]
-
-const ASSEMBLER_OPTIONS = optionTable(ASSEMBLER_ROWS)
+])
 
 /** A listing that the GNU assembler writes to a file. */
 export interface AssemblerListing {

@@ -1,5 +1,5 @@
 import { isHarmlessLlvmOption, isPathFreeLlvmOption } from './inner-names.ts'
-import { type OptionRow, optionTable, treeInOneCall } from './option.ts'
+import { optionTable, treeInOneCall } from './option.ts'
 import { SHARED_OPTIONS } from './shared.ts'
 import { UNSUPPORTED_OPTIONS } from './unsupported.ts'
 
@@ -14,7 +14,8 @@ const NAME_INPUTS = `
 -fprofile-instr-use= -fprofile-sample-use= --warning-suppression-mappings=
 `
 
-const CLANG_ROWS: readonly OptionRow[] = [
+/** The option table for clang: the shared options plus those specific to clang. */
+export const CLANG_OPTIONS = optionTable(UNSUPPORTED_OPTIONS, SHARED_OPTIONS, [
   { none: '--help-hidden', glued: '--autocomplete=', role: 'ask' },
   { none: '-MV', role: 'dependencies' },
 
@@ -117,7 +118,4 @@ const CLANG_ROWS: readonly OptionRow[] = [
   { next: '-framework -install_name -compatibility_version -current_version', stage: 'link' },
   { none: '-headerpad_max_install_names -dead_strip', stage: 'link' },
   { none: '-dynamiclib -bundle', stage: 'link', trait: 'one-call' },
-]
-
-/** The option table for clang: the shared options plus those specific to clang. */
-export const CLANG_OPTIONS = optionTable(UNSUPPORTED_OPTIONS, SHARED_OPTIONS, CLANG_ROWS)
+])

@@ -1,8 +1,9 @@
-import { type OptionRow, optionTable, treeInOneCall } from './option.ts'
+import { optionTable, treeInOneCall } from './option.ts'
 import { SHARED_OPTIONS } from './shared.ts'
 import { UNSUPPORTED_OPTIONS } from './unsupported.ts'
 
-const GCC_ROWS: readonly OptionRow[] = [
+/** The option table for gcc: the shared options plus those specific to gcc. */
+export const GCC_OPTIONS = optionTable(UNSUPPORTED_OPTIONS, SHARED_OPTIONS, [
   { either: '-A', stage: 'macro' },
   { either: '-imultilib -imultiarch', stage: 'preprocess' },
   // Unlike clang, gcc does not name anything after the source's inode.
@@ -57,7 +58,4 @@ const GCC_ROWS: readonly OptionRow[] = [
 
   // The linker's -soname.
   { either: '-h', stage: 'link' },
-]
-
-/** The option table for gcc: the shared options plus those specific to gcc. */
-export const GCC_OPTIONS = optionTable(UNSUPPORTED_OPTIONS, SHARED_OPTIONS, GCC_ROWS)
+])

@@ -12,7 +12,7 @@ import { type ArchitectureCompiles, compilesByArchitecture, linesOfArchitectures
 import type { Invocation } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
 import { confirmSplit } from '../toolchain/universal-commands.ts'
-import { endAsDriver, hasDriverMessage } from './compiler-splits.ts'
+import { endAsDriver, hasSucceeded, withTemporaries } from './compiler-splits.ts'
 import { concreteArgs } from './concrete-call.ts'
 
 export interface ArchitectureSplitInit {
@@ -35,38 +35,28 @@ export async function splitArchitectures(
   for (const [name, args] of linesOfArchitectures({ ...call.hello, family: toolchain.family }, components.files) ?? [])
     parsed.set(name, parse(await concreteArgs(components, { ...call, hello: { ...call.hello, args } }, toolchain)))
   const compiles = compilesByArchitecture(parsed)
-  return compiles && splitOf(components, { ...compiles, ...init })
+  return compiles && { logsParts: true, serve: compilesThenJoin(components, { ...compiles, ...init }) }
 }
 
-function splitOf(components: CcComponents, init: Compiles): Split {
-  return {
-    logsParts: true,
-    async serve(call, run) {
-      const { launcher } = call
-      const confirmed = await confirmSplit(components, launcher, init.toolchain, init)
-      if (confirmed === undefined) return false
-      if (confirmed.join === undefined) {
-        const results = await compileAll(components, call, init, run)
-        return results !== undefined && endAsDriver(launcher, results)
-      }
-      const claim = components.pendingOutputs.begin(launcher.hello.cwd, [init.prefix])
-      try {
-        // A parallel build may run one recipe twice at once, and each call would remove the other's objects.
-        if (claim.unlessShared(() => true) === undefined) return false
-        for (const { object, dependencyFile } of init.compiles) {
-          launcher.temporary(object)
-          if (dependencyFile !== undefined) launcher.temporary(dependencyFile)
-        }
-        const results = await compileAll(components, call, init, run)
-        // After a failure the driver skips the other architectures, and leaves the dependency file of that one.
-        if (!results?.every((result) => result.exitCode === 0 && !hasDriverMessage(result))) return false
-        if (!(await writeJoined(components, call, init, results, confirmed.join))) return false
-        for (const result of results) printAll(launcher, result)
-        return await launcher.exit(0)
-      } finally {
-        claim.end()
-      }
-    },
+function compilesThenJoin(components: CcComponents, init: Compiles): Split['serve'] {
+  const temporaries = init.compiles.flatMap(({ object, dependencyFile }) => [object, dependencyFile ?? []].flat())
+  return async (call, run) => {
+    const { launcher } = call
+    const confirmed = await confirmSplit(components, launcher, init.toolchain, init)
+    if (confirmed === undefined) return false
+    const { join } = confirmed
+    if (join === undefined) {
+      const results = await compileAll(components, call, init, run)
+      return results !== undefined && endAsDriver(launcher, results)
+    }
+    const serve = async () => {
+      const results = await compileAll(components, call, init, run)
+      // After a failure the driver skips the other architectures, and leaves the dependency file of that one.
+      if (!results?.every(hasSucceeded) || !(await writeJoined(components, call, init, results, join))) return false
+      for (const result of results) printAll(launcher, result)
+      return launcher.exit(0)
+    }
+    return withTemporaries(components, init.prefix, temporaries, serve)(call, run)
   }
 }
 

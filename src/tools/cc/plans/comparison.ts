@@ -2,6 +2,7 @@ import { oncePerObject } from '../../../base/collections/memoize.ts'
 import type { Comparison, Redirected } from '../../../contract/action.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { ClassifiedOption, CompileInvocation } from '../calls/invocation.ts'
+import { argsWithoutLink } from '../calls/reading-options.ts'
 import { recordsCommandLine, writesCodeView } from '../calls/recorded-options.ts'
 import { argsOf } from '../calls/shared-options.ts'
 import { FAMILIES } from '../families/families.ts'
@@ -86,14 +87,13 @@ export function redirected(
   inputList?: string,
   timeCheck?: TimeCheck,
 ): Redirected {
-  const { mode, options, language, source, dependency } = invocation
+  const { mode, language, source, dependency } = invocation
   const [object, rule] = [`${prefix}.${mode === 'assembly' ? 's' : 'o'}`, `${prefix}.d`]
-  const read = mode === 'link' ? options.filter(({ stage }) => stage !== 'link') : options
   const ruleAt = (dependency?.args.indexOf('-MF') ?? 0) + 1
   const args = [
     ...(inputList === undefined ? [] : ['-MD', '-MF', inputList]),
     mode === 'assembly' ? '-S' : '-c',
-    ...read.flatMap(({ args }) => args),
+    ...argsWithoutLink(invocation),
     ...(timeCheck?.args ?? []),
     ...(dependency?.args.with(ruleAt, rule) ?? []),
     // A needless `-x` would silence clang's warning that it compiles a `.c` file as C++.

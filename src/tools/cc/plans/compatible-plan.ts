@@ -1,33 +1,40 @@
+import { preprocessedFiles } from '../../../action/line-markers.ts'
 import type { LocalReason } from '../../../action/local-reason.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
 import { bytesOf } from '../../../base/data/content.ts'
 import { sha256 } from '../../../base/data/digest.ts'
+import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { Accepted, Action, Alternative, RemotePlan } from '../../../contract/action.ts'
 import type { Planned } from '../../../contract/tool.ts'
 import { type Call, hasOtherView, isTypedByUser } from '../../../execution/calls/call.ts'
+import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
 import type { RemoteResult } from '../../../execution/remote/remote-result.ts'
+import { type Shipment, textShipment } from '../../../execution/remote/shipment.ts'
 import { waitUnnoted } from '../../../inputs/dependencies.ts'
 import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import { hashesSourcePath, symbolNames } from '../../../toolchain/formats/object-formats.ts'
-import type { Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
+import type { ToolchainId } from '../../../toolchain/toolchain.ts'
 import { isAppleTarget } from '../calls/call-target.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
+import { reportsTimeMacro, TIME_WARNING } from '../calls/time-macros.ts'
 import { ANY_APPLE_OS_SINCE } from '../compatible/availability.ts'
-import { workerCommand } from '../compatible/commands.ts'
+import { preprocessArgs, syntaxCheckArgs, textPath, workerCommand } from '../compatible/commands.ts'
+import { compatibleText } from '../compatible/compatible-text.ts'
 import type { DriverDefaults } from '../compatible/driver-defaults.ts'
 import { compileNeeds, targetArgs } from '../compatible/options.ts'
 import type { CcComponents } from '../components.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
 import { identityOf } from '../keys/identity.ts'
+import { assemblerInputsInC } from '../preprocessed/assembler-inputs.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { CompatibleLedger } from './compatible-ledger.ts'
-import { checkSyntax, type ExpandedSource, expandSource } from './compatible-source.ts'
-import { mayGroup } from './grouped-preprocessor.ts'
-import { canRunCompiler } from './local-preprocessor.ts'
+import type { QueriedCompile } from './concrete-call.ts'
+import type { PreprocessorRun } from './local-preprocessor.ts'
+import { canRunCompiler, mayGroup, runCompiler, runPreprocessor } from './local-preprocessor.ts'
 import type { ResultCheck } from './result-check.ts'
 
 type CompilePlan = Planned & {
-  readonly invocation: CompileInvocation
   readonly remote: RemotePlan
   readonly caching: ResultCheck
   /** Whether the assembler may read a file, which a worker would take from its own disk. */
@@ -37,13 +44,12 @@ type CompilePlan = Planned & {
 /** Extends the plan of a compile to the compatible compilers that have qualified, if the call allows them. */
 export async function withCompatible(
   components: CcComponents,
-  call: Call,
-  toolchain: Toolchain,
+  { call, invocation, toolchain }: QueriedCompile,
   plan: CompilePlan,
 ): Promise<Planned> {
   const { compatible, privacy } = components
   const { options, hello, env } = call
-  const { invocation, action } = plan
+  const { action } = plan
   compatible?.compilers.noteUse(toolchain, options.build)
   if (compatible === undefined || !allowsCompatible(components, call)) return plan
   if (!canRunCompiler(call) || hasOtherView(components, call) || plan.mayAssembleFiles) return plan
@@ -69,15 +75,8 @@ export async function withCompatible(
   // Version 0.3 paired different versions of LLVM, and 0.6 ignored `anyAppleOS`. Their results have other prefixes.
   const prefix = isAppleTarget(defaults.triple) && llvmMajor >= ANY_APPLE_OS_SINCE ? 'same-availability' : 'same-llvm'
   const alternatives = compilers.map((compiler) => alternativeOf(action, compiler, prefix))
-  const remote = compatibleRemote(components, compatible.ledger, {
-    call,
-    toolchain,
-    plan,
-    defaults,
-    llvmMajor,
-    alternatives,
-  })
-  return { ...plan, remote, action: { ...action, alternatives } }
+  const job = { call, invocation, toolchain, plan, defaults, llvmMajor, alternatives }
+  return { ...plan, remote: compatibleRemote(components, compatible.ledger, job), action: { ...action, alternatives } }
 }
 
 /** The key of a compatible compiler's result names both compilers, so that no exact lookup finds it. */
@@ -97,9 +96,7 @@ function isStoredByCcache(env: Call['env']): boolean {
   return env.has('UNCACHED_ERR_FD') && !env.has('CCACHE_READONLY')
 }
 
-interface CompatibleJob {
-  readonly call: Call
-  readonly toolchain: Toolchain
+interface CompatibleJob extends QueriedCompile {
   readonly plan: CompilePlan
   readonly defaults: DriverDefaults
   readonly llvmMajor: number
@@ -107,13 +104,10 @@ interface CompatibleJob {
 }
 
 /** Leaves peers with the identical toolchain to the exact plan, and sends expanded source to the others. */
-function compatibleRemote(
-  components: CcComponents,
-  ledger: CompatibleLedger,
-  { call, toolchain, plan, defaults, llvmMajor, alternatives }: CompatibleJob,
-): RemotePlan {
+function compatibleRemote(components: CcComponents, ledger: CompatibleLedger, job: CompatibleJob): RemotePlan {
   const { clock, peers } = components
-  const { invocation, remote: exact, reader } = plan
+  const { call, invocation, toolchain, plan, defaults, llvmMajor, alternatives } = job
+  const { remote: exact } = plan
   const { toolchain: own, outputs: ownOutputs } = plan.action.command
   const [main = invocation.output] = ownOutputs
   const clientKey = `${own} ${invocation.language}`
@@ -141,7 +135,7 @@ function compatibleRemote(
     const verdict = diagnosticsVerdict(answer.stderr)
     if (verdict === 'doubtful' || answer.stdout.length > 0) return 'remote-printed'
     const { written, warned, isGrouped, cpuMs, isElapsed } = expanded
-    const checked = verdict === 'silent' && !warned ? SILENT : await checkSyntax(components, call, invocation, reader)
+    const checked = verdict === 'silent' && !warned ? SILENT : await checkSyntax(components, job)
     if (checked === undefined) return 'remote-printed'
     ledger.noteClientCost(isGrouped ? groupedKey : clientKey, cpuMs + checked.cpuMs, isElapsed ? 'elapsed' : 'cpu')
     return {
@@ -172,13 +166,7 @@ function compatibleRemote(
       if (source === undefined) {
         const begun = clock.now()
         plan.caching.watchInputs()
-        source = await expandSource(
-          components,
-          call,
-          { invocation, toolchain, triple: defaults.triple },
-          plan.action,
-          plan.caching,
-        )
+        source = await expandSource(components, job)
         call.times.preprocessMs = clock.now() - begun
       }
       return typeof source === 'string' ? source : undefined
@@ -212,6 +200,58 @@ function compatibleRemote(
 
     blame: (compiler) => ledger.noteOutcome(keyOf(compiler), 'returned'),
   }
+}
+
+/** A source as the client's compiler has expanded it. */
+interface ExpandedSource extends Pick<ChildResult, 'cpuMs' | 'isElapsed'>, Pick<PreprocessorRun, 'isGrouped'> {
+  readonly shipment: Shipment
+  /** The dependency file that preprocessing wrote, if any. Undefined if another call may have written it. */
+  readonly written: ReadonlyMap<string, Uint8Array> | undefined
+  /** Whether the preprocessor or the driver printed a warning. */
+  readonly warned: boolean
+  /** On the monotonic clock. */
+  readonly madeAt: number
+}
+
+/** Expands a source locally for compatible compilers. */
+async function expandSource(components: CcComponents, job: CompatibleJob): Promise<ExpandedSource | LocalReason> {
+  const { clock, privacy } = components
+  const { call, invocation, toolchain, plan, defaults } = job
+  const { command, inputs } = plan.action
+  const check = plan.caching
+  const others = command.outputs.slice(1)
+  const tree = inputs?.kind === 'tree' ? inputs.tree : undefined
+  const { mayCheckTime } = check.report
+  const argsFor = (given: CompileInvocation) => [...(mayCheckTime ? [TIME_WARNING] : []), ...preprocessArgs(given)]
+  const run = await runPreprocessor(components, { call, invocation, toolchain, mode: [], argsFor, others })
+  const { child, others: written, isGrouped } = run ?? {}
+  if (child?.overflowed) return 'input-too-large'
+  if (child?.exitCode !== 0) return 'preprocess-failed'
+  if (mayCheckTime && reportsTimeMacro(child.stderr)) return 'tells-time'
+  if (mayCheckTime) check.report.noteNoTime()
+  check.noteText(preprocessedFiles(child.stdout))
+  const reason = privacy.ofFilesRead(call, [invocation.source, ...preprocessedFiles(child.stdout)], tree)
+  if (reason !== undefined) return reason
+  const assembled = tree === undefined && assemblerInputsInC(asBuffer(child.stdout).toString('latin1'))
+  if (assembled && ('unclearAt' in assembled || assembled.inputs.length > 0)) return 'assembler-input'
+  const text = compatibleText(child.stdout, defaults.triple)
+  if (text.kind === 'local') return text.reason
+  const shipment = await textShipment(textPath(invocation), text.bytes)
+  const { cpuMs, isElapsed, stderr } = child
+  return { madeAt: clock.now(), shipment, written, isGrouped, warned: stderr.length > 0, cpuMs, isElapsed }
+}
+
+/** The local compiler's own diagnostics, at a fraction of a compile's cost. Undefined if only a compile can report them. */
+async function checkSyntax(
+  components: CcComponents,
+  { call, invocation, plan }: CompatibleJob,
+): Promise<Pick<ChildResult, 'stderr' | 'cpuMs'> | undefined> {
+  const { format } = plan.reader
+  const args = [...(format?.args ?? []), ...syntaxCheckArgs(invocation)]
+  const child = await runCompiler(components, call, args, PRINTED_MAX_BYTES)
+  if (child?.exitCode !== 0 || child.overflowed || (format === undefined && child.stderr.length > 0)) return undefined
+  // An option that a syntax check does not use may well be used by the compile.
+  return Buffer.from(child.stderr).includes('argument unused during compilation') ? undefined : child
 }
 
 const SILENT = { stderr: new Uint8Array(), cpuMs: 0 } as const

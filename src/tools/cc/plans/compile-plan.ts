@@ -9,7 +9,6 @@ import type { RemoteRequest } from '../../../execution/remote/shipment.ts'
 import { noting } from '../../../inputs/dependencies.ts'
 import type { Announcement } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
-import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { relevantEnvironment } from '../calls/environment.ts'
 import { expectedOutputs, lacksOptionalOutput } from '../calls/expected-outputs.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
@@ -29,9 +28,10 @@ import { ltoCompilerFor, programsFor } from '../toolchain/needed-programs.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
 import { comparisonOf } from './comparison.ts'
 import { withCompatible } from './compatible-plan.ts'
+import type { QueriedCompile } from './concrete-call.ts'
 import { linkObject, writeOutputs } from './delivery.ts'
 import { confirmFormat, readerOf } from './diagnostics.ts'
-import { mayGroup } from './grouped-preprocessor.ts'
+import { mayGroup } from './local-preprocessor.ts'
 import { ParsedCompile, untouched } from './parsed-compile.ts'
 import { type Preprocessed, preprocess } from './preprocess.ts'
 import { mayBelongToSet, searchedByPlainTree, sharedByOptions } from './shared-by-options.ts'
@@ -39,23 +39,17 @@ import type { PackedTree, TreeJob } from './tree-packer.ts'
 import { refusedByWorkers } from './worker-limits.ts'
 
 /** Plans the compile of one translation unit. If the call also links, that happens locally on delivery. */
-export async function planCompile(
-  components: CcComponents,
-  call: Call,
-  invocation: CompileInvocation,
-  toolchain: Toolchain,
-): Promise<Planned | Untouched> {
+export async function planCompile(components: CcComponents, queried: QueriedCompile): Promise<Planned | Untouched> {
+  const { call, invocation, toolchain } = queried
   const { hello, options } = call
   const { source, output, mode } = invocation
   if (usesTemporaryDirectory(hello)) noting()?.addObstacle('no other build will have its directories')
   const isTerminalRecorded = recordsTerminal(invocation, toolchain)
-  if (isTerminalRecorded && !(await confirmFormat(components, call, toolchain, invocation.args))) {
-    const local = untouched(call, { reason: 'recorded-command-line', light: false })
-    return { ...local, subject: source, uncached: { reason: 'terminal' } }
-  }
+  const leave = (reason: LocalReason) => ({ ...untouched(call, { reason, light: false }), subject: source })
+  if (isTerminalRecorded && !(await confirmFormat(components, queried)))
+    return { ...leave('recorded-command-line'), uncached: { reason: 'terminal' } }
   const reader = readerOf(components, call, toolchain, invocation.args)
-  const parsed = { call, invocation, toolchain, reader, extent: 'compile', hasSecondKeys: true } as const
-  const compile = new ParsedCompile(components, parsed)
+  const compile = new ParsedCompile(components, { ...queried, reader, extent: 'compile', hasSecondKeys: true })
   // A build writes a compile's inputs before it calls the compiler, so any check since then has seen them.
   const isWholeCall = call.launcher !== undefined && call.localLimit === undefined
   const tree = await compile.scan({
@@ -63,14 +57,10 @@ export async function planCompile(
     timeSlice: call.timeSlice,
     statBatch: hasOtherView(components, call) ? undefined : call.launcher?.statBatch,
   })
-  if (tree === undefined && hasOtherView(components, call)) {
-    return { ...untouched(call, { reason: 'other-files', light: false }), subject: source }
-  }
-  if (compile.includesSpecialFile)
-    return { ...untouched(call, { reason: 'extra-input', light: false }), subject: source }
+  if (tree === undefined && hasOtherView(components, call)) return leave('other-files')
+  if (compile.includesSpecialFile) return leave('extra-input')
   const { reason: noTree, cause } = compile.noTree ?? {}
-  if (noTree === 'too-large' || noTree === 'too-many-files')
-    return { ...untouched(call, { reason: 'input-too-large', cause, light: false }), subject: source }
+  if (noTree === 'too-large' || noTree === 'too-many-files') return { ...leave('input-too-large'), cause }
   const scanned = compile.action(tree)
   // A guess could not be matched with its call any sooner than by preprocessing both.
   const { launcher } = call
@@ -116,22 +106,10 @@ export async function planCompile(
     comparison: identity && comparisonOf(invocation, toolchain, action.command.outputs, timeCheck),
     deliver: (...delivery) => (mode === 'link' ? linkObject : writeOutputs)(components, invocation, ...delivery),
   }
-  const refused = refusedByWorkers(call, treeArguments(invocation).outputs, tree?.guardedFile)
-  if (refused !== undefined) return { ...plan, policy: { ...policy, ...refused } }
-  if (invocation.processor !== undefined) {
-    const localCause = invocation.args.find((arg) => arg.includes('=native'))
-    return { ...plan, policy: { ...policy, where: 'local', localReason: 'host-specific', localCause } }
-  }
-  if (invocation.environment !== undefined && invocation.needsTree !== undefined) {
-    const localCause = Object.keys(invocation.environment.variables).join(', ')
-    return { ...plan, policy: { ...policy, where: 'local', localReason: 'environment', localCause } }
-  }
-  if (isProcessPath(call.env.get('PWD')))
-    return {
-      ...plan,
-      policy: { ...policy, where: 'local', localReason: 'environment', localCause: `PWD=${call.env.get('PWD')}` },
-    }
-  return withCompatible(components, call, toolchain, {
+  const bound = refusedByWorkers(call, treeArguments(invocation).outputs, tree?.guardedFile) ?? boundToMachine(queried)
+  if (bound !== undefined) return { ...plan, policy: { ...policy, ...bound } }
+  const remote = onlyWhereAble(components, invocation, remotePlan(components, call, compile, tree, knownOutputs))
+  return withCompatible(components, queried, {
     ...plan,
     caching: compile.check,
     invocation,
@@ -148,21 +126,25 @@ export async function planCompile(
       invocation.needsTree === undefined,
     rememberedEnv: () =>
       scanned.identity && rememberedEnvironment(invocation, scanned.identity.description.tree.files, hello.env),
-    remote: withDecision(
-      components,
-      compile.job,
-      tree,
-      onlyWhereAble(components, invocation, remotePlan(components, call, compile, tree, knownOutputs)),
-    ),
+    remote: withDecision(components, compile.job, tree, remote),
   })
+}
+
+/** Keeps a compile local if its result depends on this machine's processor or on variables that no worker can have. */
+function boundToMachine({ call, invocation }: QueriedCompile): Partial<Policy> | undefined {
+  const { processor, environment, needsTree, args } = invocation
+  const pwd = call.env.get('PWD')
+  if (processor !== undefined)
+    return { where: 'local', localReason: 'host-specific', localCause: args.find((arg) => arg.includes('=native')) }
+  if (environment !== undefined && needsTree !== undefined)
+    return { where: 'local', localReason: 'environment', localCause: Object.keys(environment.variables).join(', ') }
+  return isProcessPath(pwd) ? { where: 'local', localReason: 'environment', localCause: `PWD=${pwd}` } : undefined
 }
 
 /** Plans a compile as far as its options decide. */
 export async function planOptions(
   components: CcComponents,
-  call: Call,
-  invocation: CompileInvocation,
-  toolchain: Toolchain,
+  { call, invocation, toolchain }: QueriedCompile,
 ): Promise<SharedByOptions | undefined> {
   const reader = readerOf(components, call, toolchain, invocation.args)
   const { job } = new ParsedCompile(components, { call, invocation, toolchain, reader, extent: 'compile' })
@@ -205,6 +187,7 @@ function remotePlan(
     const isContainer = process.platform === 'linux' && os === 'linux' && !sandboxed
     return treePacker.mayGoTo(peer, toolchain) || (isContainer && !treePacker.sharesDebugInfo(call.env))
   }
+  const printsAlike = () => format !== undefined || printsAlikeElsewhere({ ...call.hello, env: call.env })
   let text: Preprocessed | LocalReason | undefined
 
   return {
@@ -236,16 +219,11 @@ function remotePlan(
       mayGroup(components, call, toolchain, FAMILIES[toolchain.family].preprocessed.args),
 
     actionFor(action, peer) {
-      const asText = typeof text === 'object' ? text : undefined
       const checked = (command: RemoteRequest) => (report.mayCheckTime ? { ...command, checksTime: true } : command)
-      return takesTree(peer)
-        ? { ...action, command: checked(action.command) }
-        : asText && {
-            ...action,
-            command: checked(asText.request),
-            inputs: asText.shipment,
-            outputs: expectedOutputs(invocation, asText.request.outputs),
-          }
+      if (takesTree(peer)) return { ...action, command: checked(action.command) }
+      if (typeof text !== 'object') return undefined
+      const outputs = expectedOutputs(invocation, text.request.outputs)
+      return { ...action, command: checked(text.request), inputs: text.shipment, outputs }
     },
 
     /** The local compiler reports errors itself, and so it does warnings that a peer may have worded differently. */
@@ -255,14 +233,7 @@ function remotePlan(
       if (answer.exitCode !== 0) return (await compile.check.faultBehind(stderr)) ?? 'remote-failed'
       if (object === undefined) return 'remote-failed'
       const isTree = inputs?.kind === 'tree'
-      const { stderrIsTerminal } = call.hello
-      if (
-        printed(answer) &&
-        !(isTree && (format !== undefined || printsAlikeElsewhere({ stderrIsTerminal, env: call.env })))
-      ) {
-        return 'remote-printed'
-      }
-      if (printed(answer) && isTree && importsModules(inputs.tree)) return 'remote-printed'
+      if (printed(answer) && (!isTree || !printsAlike() || importsModules(inputs.tree))) return 'remote-printed'
       if (lacksOptionalOutput(expected, outputs)) return 'extra-output'
       if (report.mayCheckTime) report.noteNoTime()
       const copied = { result: { outputs, stdout, stderr }, readFrom: 'copies' } as const
@@ -306,7 +277,7 @@ function onlyWhereAble(
 /** Sends the driver's decision with a compile, for the worker to confirm. */
 export function withDecision(
   { driverDecisions }: Pick<CcComponents, 'driverDecisions'>,
-  { hello, invocation, toolchain, env, look }: Pick<TreeJob, 'hello' | 'invocation' | 'toolchain' | 'env' | 'look'>,
+  { hello, invocation, toolchain, env, look }: TreeJob,
   tree: Pick<PackedTree, 'decision'> | undefined,
   remote: RemotePlan,
 ): RemotePlan {

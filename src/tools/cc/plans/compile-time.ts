@@ -5,10 +5,6 @@ import { majorVersion, type Toolchain } from '../../../toolchain/toolchain.ts'
 import { writesTimestamps } from '../calls/time-macros.ts'
 import { FAMILIES } from '../families/families.ts'
 
-export interface CompileTimeComponents {
-  readonly clock: Clock
-}
-
 export interface TimedCompile {
   readonly hello: Pick<LauncherHello, 'utcOffsetSeconds'>
   readonly toolchain: Toolchain
@@ -34,7 +30,7 @@ export interface CompileTime {
   readonly distributable: boolean
 }
 
-export function compileTime({ clock }: CompileTimeComponents, compile: TimedCompile): CompileTime {
+export function compileTime({ clock }: { readonly clock: Clock }, compile: TimedCompile): CompileTime {
   const { toolchain, env, shippedEnv, macros, recordsTime } = compile
   const { usesDate, usesTime, usesTimestamp } = macros
   const epoch = env.get('SOURCE_DATE_EPOCH')

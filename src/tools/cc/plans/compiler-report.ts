@@ -20,12 +20,13 @@ import {
   timeCheckVariables,
 } from '../calls/time-macros.ts'
 import type { CcComponents } from '../components.ts'
-import { preprocessorArgs, type QueriedCompile, queryPreprocessor } from './input-queries.ts'
+import type { QueriedCompile } from './concrete-call.ts'
+import { preprocessorArgs, queryPreprocessor } from './input-queries.ts'
 import { runCompiler } from './local-preprocessor.ts'
 import { filesOfRule, isList } from './reported-inputs.ts'
 
-/** What the scanner has found out about a compile. Undefined if it gave up. */
-export type Scanned = () => { readonly timeMacros?: ClockUse } | undefined
+/** The time macros that the scanner has found in a compile. Undefined if it gave up. */
+type Scanned = () => ClockUse | undefined
 
 /**
  * What the compiler says about one compile: which files it reads, and whether it expands a time macro that the scanner has
@@ -51,7 +52,7 @@ export class CompilerReport {
 
   /** Whether a run can be asked to report every time macro, because none is expected. */
   get mayCheckTime(): boolean {
-    return this.#allowsTimeCheck() && expectedMacros(this.#scanned()?.timeMacros).length === 0
+    return this.#allowsTimeCheck() && expectedMacros(this.#scanned()).length === 0
   }
 
   /** Call this when such a run has reported none. */
@@ -110,7 +111,7 @@ export class CompilerReport {
     if (!dependsOnMacros(invocation)) return Promise.resolve(false)
     this.#missedTime ??= this.#ask(
       [
-        ...expectedMacros(this.#scanned()?.timeMacros).map((macro) => `-D${macro}=""`),
+        ...expectedMacros(this.#scanned()).map((macro) => `-D${macro}=""`),
         ...[TIME_WARNING, '-Wsystem-headers', '-Wno-builtin-macro-redefined', '-E', '-o', NULL_DEVICE],
       ],
       readingOptions(invocation).filter((arg) => !hidesTimeWarning(arg) && !/^-(?:W[^,]*|pedantic.*)$/.test(arg)),
@@ -147,7 +148,5 @@ function dependsOnMacros(invocation: CompileInvocation): boolean {
 }
 
 function expectedMacros({ usesDate, usesTime, usesTimestamp }: Partial<ClockUse> = {}): readonly string[] {
-  return [usesDate && '__DATE__', usesTime && '__TIME__', usesTimestamp && '__TIMESTAMP__'].flatMap(
-    (macro) => macro || [],
-  )
+  return [usesDate && '__DATE__', usesTime && '__TIME__', usesTimestamp && '__TIMESTAMP__'].flatMap((it) => it || [])
 }

@@ -24,20 +24,27 @@ export function splitCompiles(
   if (link === undefined) return { logsParts: true, serve: onlyCompiles(parts) }
   // The link would no longer name the private sources, so its LTO partitions could leave the machine.
   if (call.options.remote && components.privacy.ofJob({ call }) !== undefined) return undefined
-  return {
-    logsParts: true,
-    async serve(whole, run) {
-      const { launcher } = whole
-      const claim = components.pendingOutputs.begin(launcher.hello.cwd, [link.prefix])
-      try {
-        // A parallel build may run one recipe twice at once, and each call would remove the other's objects.
-        if (claim.unlessShared(() => true) === undefined) return false
-        for (const object of link.objects) launcher.temporary(object)
-        return await compilesThenRest(components, parts, link.args)(whole, run)
-      } finally {
-        claim.end()
-      }
-    },
+  const serve = compilesThenRest(components, parts, link.args)
+  return { logsParts: true, serve: withTemporaries(components, link.prefix, link.objects, serve) }
+}
+
+/** Serves a call whose parts write these temporary files, unless another call has claimed their `prefix`. */
+export function withTemporaries(
+  { pendingOutputs }: CcComponents,
+  prefix: string,
+  paths: readonly string[],
+  serve: Split['serve'],
+): Split['serve'] {
+  return async (whole, run) => {
+    const claim = pendingOutputs.begin(whole.launcher.hello.cwd, [prefix])
+    try {
+      // A parallel build may run one recipe twice at once, and each call would remove the other's objects.
+      if (claim.unlessShared(() => true) === undefined) return false
+      for (const path of paths) whole.launcher.temporary(path)
+      return await serve(whole, run)
+    } finally {
+      claim.end()
+    }
   }
 }
 
@@ -53,12 +60,7 @@ function compilesThenRest(components: CcComponents, parts: readonly Part[], args
   return async (whole, run) => {
     const { launcher } = whole
     // Drivers differ in what they do after a compile has failed.
-    const results = await runInBatches(
-      whole,
-      parts,
-      run,
-      (result) => result.exitCode === 0 && !hasDriverMessage(result),
-    )
+    const results = await runInBatches(whole, parts, run, hasSucceeded)
     if (results === undefined) return false
     for (const result of results) await replay(launcher, result)
     launcher.commit()
@@ -126,8 +128,13 @@ async function launcherOfRest(real: LauncherConnection, args: readonly string[])
   return launcher
 }
 
+/** Whether a compile has succeeded without a message from the driver. */
+export function hasSucceeded(result: BufferedResult): boolean {
+  return result.exitCode === 0 && !hasDriverMessage(result)
+}
+
 /** Whether the driver itself printed a message, in any language: `gcc: warning: …`. The whole call would print it only once. */
-export function hasDriverMessage({ stdout, stderr }: BufferedResult): boolean {
+function hasDriverMessage({ stdout, stderr }: BufferedResult): boolean {
   return [stdout, stderr].some((text) => DRIVER.test(Buffer.from(text).toString('latin1').replace(COLOURS, '')))
 }
 

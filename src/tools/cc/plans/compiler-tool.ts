@@ -8,7 +8,7 @@ import { startedByScript } from '../../../toolchain/forwarding-script.ts'
 import { pathFolders } from '../../../toolchain/program-folders.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { findDriver, isNameOf } from '../../../toolchain/toolchain-driver.ts'
-import { CAUSE_MAX_LENGTH, type CompileInvocation, type Invocation, type LocalInvocation } from '../calls/invocation.ts'
+import { type CompileInvocation, type Invocation, local } from '../calls/invocation.ts'
 import { apparentReason, parseInvocation } from '../calls/parse-invocation.ts'
 import { RELATIVE_COMPILER } from '../cause-advice.ts'
 import { syntaxCheckArgs } from '../compatible/commands.ts'
@@ -25,6 +25,7 @@ import { splitArchitectures } from './architecture-split.ts'
 import { allowsCompatible } from './compatible-plan.ts'
 import { planCompile, planOptions } from './compile-plan.ts'
 import { splitCompiles } from './compiler-splits.ts'
+import type { KnownCall, QueriedCompile } from './concrete-call.ts'
 import { concreteArgs, runsOtherPrograms } from './concrete-call.ts'
 import { planLink } from './link-plan.ts'
 import { planDependencyLists, planLocalOnly, planPrecompiledHeader } from './local-only-plans.ts'
@@ -37,14 +38,11 @@ export function compilerTool(components: CcComponents): Tool {
   return {
     plan: (call) => plan(components, call),
     async planOptions(call) {
-      const toolchain = await components.toolchains.byDriver(call.hello.compiler, {
-        cwd: call.hello.cwd,
-        env: call.env,
-      })
-      const invocation = toolchain && (await invocationOf(components, call, toolchain))
-      return toolchain && invocation?.kind === 'compile'
-        ? planOptions(components, call, invocation, toolchain)
-        : undefined
+      const { hello, env } = call
+      const toolchain = await components.toolchains.byDriver(hello.compiler, { cwd: hello.cwd, env })
+      if (toolchain === undefined) return undefined
+      const invocation = await invocationOf(components, { call, toolchain })
+      return invocation.kind === 'compile' ? planOptions(components, { call, invocation, toolchain }) : undefined
     },
     giveUp: (launcher, error) => leaveToCompiler(components, launcher, error),
   }
@@ -60,11 +58,7 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
     // Its links, queries and configure tests must not count as compiles.
     const apparent = apparentReason(hello) ?? reason
     const failure = isElsewhere ? undefined : failedIdentification(components, call)
-    return {
-      ...untouched(call, local(apparent, failure?.slice(0, CAUSE_MAX_LENGTH))),
-      isProbe: apparent === 'configure-test',
-      reason,
-    }
+    return { ...untouched(call, local(apparent, failure)), isProbe: apparent === 'configure-test', reason }
   }
   const planned = await planListed(components, call, toolchain)
   const isRefused = planned.kind === 'untouched' && planned.split === undefined
@@ -81,80 +75,66 @@ function failedIdentification({ toolchains }: CcComponents, { env, hello }: Call
 }
 
 /** Parses a call, and adds what its driver takes from elsewhere. */
-async function invocationOf(
-  components: CcComponents,
-  call: Call,
-  toolchain: Toolchain,
-): Promise<Invocation | Untouched> {
+async function invocationOf(components: CcComponents, { call, toolchain }: KnownCall): Promise<Invocation | Untouched> {
   const { env, hello } = call
   const { tool, cwd } = hello
   const isElsewhere = hasOtherView(components, call)
   const after = call.began.now
   const args = await concreteArgs(components, call, toolchain)
-  const parse = (given: readonly string[]) =>
-    parseInvocation(
-      { family: toolchain.family, toolchain, tool, args: given, cwd, env, tolerance: components.vouched },
-      components.files,
-    )
+  const common = { family: toolchain.family, toolchain, tool, cwd, env, tolerance: components.vouched }
+  const parse = (given: readonly string[]) => parseInvocation({ ...common, args: given }, components.files)
   let parsed = parse(args)
   if (parsed.kind === 'local' && MAY_NAME_ARCHITECTURES.has(parsed.reason) && !isElsewhere) {
-    const split = await splitArchitectures(components, call, {
-      toolchain,
-      parse,
-      plan: (part) => plan(components, part),
-    })
+    const planPart = (part: Call) => plan(components, part)
+    const split = await splitArchitectures(components, call, { toolchain, parse, plan: planPart })
     const cause = parsed.reason === 'several-architectures' ? parsed.cause : undefined
     if (split !== undefined) return { ...untouched(call, local('several-architectures', cause)), split }
   }
   if (parsed.kind === 'local' && parsed.reason === 'host-specific')
     parsed = (await components.nativeTuning.asTyped({ ...hello, toolchain, args, after }, parse)) ?? parsed
   const compiled = parsed.kind === 'compile' ? parsed : (parsed.localOnly ?? parsed.lists?.[0])
+  // A call whose PATH leads to another assembler or linker than the toolchain's may do anything.
   if (compiled !== undefined && runsOtherPrograms(components, call, compiled))
-    return untouched(call, withOtherPrograms(parsed))
+    return untouched(call, parsed.kind === 'compile' ? local('other-programs') : parsed)
   const ofCcache = changingCcacheSetting(hello.compiler, env)
   if (ofCcache !== undefined)
     return untouched(call, parsed.kind === 'compile' ? local('host-specific', `ccache's ${ofCcache}`) : parsed)
 
-  const complete = await withDriverInputs(
-    components,
-    { ...hello, family: toolchain.family, toolchain, args, env, after },
-    parsed,
-  )
+  const concrete = { ...hello, family: toolchain.family, toolchain, args, env, after }
+  const complete = await withDriverInputs(components, concrete, parsed)
   const seen = isElsewhere ? seenFromElsewhere(complete, hello.args) : complete
   const isRelative = hello.calledAs !== undefined
   const allowed = isRelative ? byRelativePath(seen, isNameOf(hello.compiler, toolchain.driver)) : seen
-  return withFlagsOfLink(components, { ...hello, toolchain, args, env, after }, allowed)
+  return withFlagsOfLink(components, concrete, allowed)
 }
 
 /** Plans a call by what the allowlist says about its options. */
 async function planListed(components: CcComponents, call: Call, toolchain: Toolchain): Promise<Planned | Untouched> {
-  const invocation = await invocationOf(components, call, toolchain)
+  const invocation = await invocationOf(components, { call, toolchain })
   if (invocation.kind === 'untouched') return invocation
   const isRelative = call.hello.calledAs !== undefined
   if (invocation.kind === 'compile') {
-    const planned = await planCompile(components, call, invocation, toolchain)
+    const compile = { call, invocation, toolchain }
+    const planned = await planCompile(components, compile)
     if (planned.kind === 'untouched' || planned.invocation === undefined) return planned
     const hintFor = (reason: LocalReason) =>
-      reason === 'no-toolchain' && needsOptIn(components, call, invocation, toolchain) ? OPT_IN_HINT : undefined
+      reason === 'no-toolchain' && needsOptIn(components, compile) ? OPT_IN_HINT : undefined
     return { ...planned, hintFor, ahead: aheadPlan(components, call, invocation) }
   }
   const { localOnly, lists, separate, reason, light } = invocation
   const link =
-    reason === 'not-a-compile' && !light && !isRelative ? await planLink(components, call, toolchain) : undefined
+    reason === 'not-a-compile' && !light && !isRelative ? await planLink(components, { call, toolchain }) : undefined
   if (link !== undefined) return link
   const usesCache = call.options.cache || call.options.recache
-  if (usesCache && lists !== undefined) return planDependencyLists(components, call, invocation, lists, toolchain)
+  if (usesCache && lists !== undefined)
+    return planDependencyLists(components, { call, toolchain, local: invocation }, lists)
   const mayGain = usesCache || localOnly?.modules?.kind === 'scan' // A module scan can also go to a peer.
   if (separate !== undefined && separate.compiles.length > LAUNCHER_TEMPORARIES_MAX)
     return untouched(call, { ...invocation, cause: `more than ${LAUNCHER_TEMPORARIES_MAX} sources` })
   if (!mayGain || localOnly === undefined)
     return { ...untouched(call, invocation), split: separate && splitCompiles(components, call, separate) }
-  return (localOnly.mode === 'precompile' ? planPrecompiledHeader : planLocalOnly)(
-    components,
-    call,
-    { ...invocation, localOnly },
-    toolchain,
-  )
+  const planWhole = localOnly.mode === 'precompile' ? planPrecompiledHeader : planLocalOnly
+  return planWhole(components, { call, toolchain, local: invocation, invocation: localOnly })
 }
 
 /** Configuration files and `-march=native` can be resolved only for one architecture at a time. */
@@ -230,25 +210,12 @@ async function withFlagsOfLink(
     : whole
 }
 
-/** A call whose PATH leads to another assembler or linker than the toolchain's may do anything. */
-function withOtherPrograms(invocation: Invocation): LocalInvocation {
-  return invocation.kind === 'compile' ? local('other-programs') : invocation
-}
-
-function local(reason: LocalReason, cause?: string): LocalInvocation {
-  return { kind: 'local', reason, cause, light: false }
-}
-
 /** The hint for a compile of which `needsOptIn` is true. */
 const OPT_IN_HINT = `a peer has a clang that could help; ${OPT_IN}`
 
 /** Whether a peer could take a compile if the setting `compatible` were on. Not if the call itself has decided that. */
-function needsOptIn(
-  { compatible, peers }: Pick<CcComponents, 'compatible' | 'peers'>,
-  { options }: Call,
-  invocation: CompileInvocation,
-  toolchain: Toolchain,
-): boolean {
+function needsOptIn({ compatible, peers }: CcComponents, { call, invocation, toolchain }: QueriedCompile): boolean {
+  const { options } = call
   if (compatible?.byDefault !== false || options.compatible !== undefined || options.verify) return false
   const major = llvmMajorOf(toolchain)
   if (major === undefined || compileNeeds(invocation) === undefined) return false

@@ -1,8 +1,19 @@
 import type { Call } from '../../../execution/calls/call.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-import { withDeploymentTarget } from '../calls/deployment-target.ts'
+import { withDeploymentTarget } from '../calls/call-target.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
+
+/** A call with its identified compiler. */
+export interface KnownCall {
+  readonly call: Call
+  readonly toolchain: Toolchain
+}
+
+/** Such a call, parsed as one compile. */
+export interface QueriedCompile extends KnownCall {
+  readonly invocation: CompileInvocation
+}
 
 /** A call's arguments with `-march=native`, specs files and variables resolved, so that they mean the same on every machine. */
 export async function concreteArgs(

@@ -1,8 +1,8 @@
-import type { DiagnosticsFormat } from '../../../action/diagnostic-format.ts'
 import { plainDiagnostics } from '../../../action/plain-diagnostics.ts'
 import type { DiagnosticsReader } from '../../../contract/action.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import { slotFor } from '../../../execution/calls/suspension.ts'
+import { VERBATIM_READER } from '../../../execution/planning/delivery.ts'
 import { Variables } from '../../../inputs/variables.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CcComponents } from '../components.ts'
@@ -11,6 +11,7 @@ import { type Ask, knownColours, knownLocale, probeColours, probeLocale } from '
 import { DECIDES_LINKS, showsLinks, withLinks } from '../diagnostics/gcc-links.ts'
 import { isEnglishLocale, localeByName, printsAlikeElsewhere } from '../diagnostics/message-locale.ts'
 import { FAMILIES } from '../families/families.ts'
+import type { QueriedCompile } from './concrete-call.ts'
 
 /** Determines the diagnostics format that a call's terminal and locale require. */
 export function readerOf(
@@ -35,7 +36,7 @@ export function readerOf(
       (await probeColours(queries, toolchain, env, askLocally(components, call, 'stdout'))) === colours
     const shown = async (stderr: Uint8Array) =>
       stderr.length === 0 || !stderrIsTerminal || (await isRight()) ? stderr : undefined
-    return { ...sameForOwn(format, shown), isCommon: async () => true }
+    return { format, ownFormat: format, isCommon: async () => true, show: shown, showOwn: shown }
   }
 
   const hear = () => probeLocale(queries, toolchain, env, askLocally(components, call, 'stderr'))
@@ -53,35 +54,22 @@ export function readerOf(
     return linked === undefined ? undefined : Buffer.from(linked, 'latin1')
   }
   const ownFormat = withoutRecordedOptions(format, toolchain.family, args)
-  if (ownFormat === format) return { ...sameForOwn(format, show), isCommon }
-  return { format, ownFormat, isCommon, show, showOwn: async (stderr) => (stderr.length === 0 ? stderr : undefined) }
+  const showOwn = ownFormat === format ? show : async (stderr: Uint8Array) => (stderr.length === 0 ? stderr : undefined)
+  return { format, ownFormat, isCommon, show, showOwn }
 }
 
 /** Whether the options that clang chooses for a call's terminal are certain. If so, `readerOf` has them from now on. */
-export async function confirmFormat(
-  components: CcComponents,
-  call: Call,
-  toolchain: Toolchain,
-  args: readonly string[],
-): Promise<boolean> {
+export async function confirmFormat(components: CcComponents, compile: QueriedCompile): Promise<boolean> {
+  const { call, toolchain, invocation } = compile
   if (!call.hello.stderrIsTerminal) return true
   const colours = await probeColours(components.queries, toolchain, call.env, askLocally(components, call, 'stdout'))
-  return colours !== undefined && readerOf(components, call, toolchain, args).format !== undefined
-}
-
-function sameForOwn(
-  format: DiagnosticsFormat | undefined,
-  show: DiagnosticsReader['show'],
-): Pick<DiagnosticsReader, 'format' | 'ownFormat' | 'show' | 'showOwn'> {
-  return { format, ownFormat: format, show, showOwn: show }
+  return colours !== undefined && readerOf(components, call, toolchain, invocation.args).format !== undefined
 }
 
 /** The fallback when the format cannot be determined: the compiler's diagnostics are passed on unchanged. */
 export function readerWithUnknownFormat({ hello: { stderrIsTerminal }, env }: Call): DiagnosticsReader {
-  return {
-    ...sameForOwn(undefined, async (stderr) => stderr),
-    isCommon: async () => printsAlikeElsewhere({ stderrIsTerminal, env }),
-  }
+  const isCommon = async () => printsAlikeElsewhere({ stderrIsTerminal, env })
+  return { ...VERBATIM_READER, format: undefined, ownFormat: undefined, isCommon }
 }
 
 /** Messages from the assembler and the C library, which have their own translation catalogues. */
@@ -110,12 +98,8 @@ function askLocally({ lightSlots }: CcComponents, { launcher }: Call, answerOn: 
 async function columnsOf({ launcher, env }: Call): Promise<number> {
   const given = Number.parseInt(env.get('COLUMNS') ?? '', 10)
   if (given > 0) return given
-  const child = await launcher?.run({
-    argv: ['stty', 'size'],
-    stdout: 'send',
-    stderr: 'discard',
-    maxBytes: ANSWER_MAX_BYTES,
-  })
+  const argv = ['stty', 'size']
+  const child = await launcher?.run({ argv, stdout: 'send', stderr: 'discard', maxBytes: ANSWER_MAX_BYTES })
   if (child === undefined) return 0 // The width is unknown.
   const columns = Number(Buffer.from(child.stdout).toString().split(' ')[1])
   return columns > 0 ? columns : Number.POSITIVE_INFINITY

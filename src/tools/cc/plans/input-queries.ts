@@ -1,22 +1,15 @@
 import { withDeadline } from '../../../base/async/deadline.ts'
 import { SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
-import type { Call } from '../../../execution/calls/call.ts'
 import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
 import { noting } from '../../../inputs/dependencies.ts'
-import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { executableFor } from '../../../toolchain/toolchain-driver.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { readingOptions } from '../calls/reading-options.ts'
 import type { CcComponents } from '../components.ts'
+import type { QueriedCompile } from './concrete-call.ts'
 
 /** Preprocessing takes seconds at most. This ends a run that waits for a pipe. */
 const QUERY_MAX_MS = 120_000
-
-export interface QueriedCompile {
-  readonly call: Call
-  readonly invocation: CompileInvocation
-  readonly toolchain: Toolchain
-}
 
 /** The arguments that run a call's preprocessor with `mode`, by default with all options that affect it. */
 export function preprocessorArgs(

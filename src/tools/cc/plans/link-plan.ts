@@ -1,11 +1,11 @@
 import type { DiagnosticsFormat } from '../../../action/diagnostic-format.ts'
+import { lazy } from '../../../base/collections/memoize.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { whyNothingToStore } from '../../../cache/cacheable.ts'
-import type { CompileResult } from '../../../cache/compile-result.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { plainForm } from '../../../cache/lookup.ts'
-import { type Uncached, unlessProven } from '../../../cache/uncached.ts'
+import { unlessProven } from '../../../cache/uncached.ts'
 import type { CachingPlan, DiagnosticsReader, Produced } from '../../../contract/action.ts'
 import type { Planned, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
@@ -13,47 +13,44 @@ import { writeFiles } from '../../../execution/planning/delivery.ts'
 import { unnoted, waitUnnoted } from '../../../inputs/dependencies.ts'
 import { Variables } from '../../../inputs/variables.ts'
 import { KEEPS_RIGHTS } from '../../../protocols/launcher-messages.ts'
-import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import type { CompilerCall } from '../calls/invocation.ts'
-import type { CcComponents, LinkComponents } from '../components.ts'
+import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
 import { actionKey } from '../keys/action-key.ts'
-import type { LinkerKind } from '../links/link-closure.ts'
-import type { LinkInvocation } from '../links/link-invocation.ts'
 import { type LinkKeys, QUOTED_SOURCES_MAX } from '../links/link-results.ts'
 import { quotedSources } from '../links/quoted-sources.ts'
+import type { KnownCall } from './concrete-call.ts'
 import { readerOf, readerWithUnknownFormat } from './diagnostics.ts'
-import { isDeliverable, type LinkAction, linkAction, linkOf, mayWrite, withMessages } from './link-action.ts'
-import { ReportedLink } from './reported-link.ts'
+import type { LinkJob } from './link-action.ts'
+import {
+  isDeliverable,
+  type LinkAction,
+  linkAction,
+  linkOf,
+  mayWrite,
+  ReportedLink,
+  withMessages,
+} from './link-action.ts'
 import { planTestLink } from './test-link-plan.ts'
 
-interface LinkJob {
-  readonly call: Call
-  readonly toolchain: Toolchain
-  readonly link: LinkInvocation
-  readonly isWorthCaching: () => boolean
-}
+type CachedLink = LinkJob & { readonly isWorthCaching: () => boolean }
 
 /** Plans a call that only links; undefined for any other. It runs locally, and is cached if that is slow. */
 export async function planLink(
   components: CcComponents,
-  call: Call,
-  toolchain: Toolchain,
+  { call, toolchain }: KnownCall,
 ): Promise<Planned | Untouched | undefined> {
   const { links, clock, table } = components
   const { hello, options, times } = call
   const link = await linkOf(components, call, toolchain)
   if (link === undefined) return undefined
-  const described = {
-    subject: link.output,
-    isCompile: false,
-    isLink: true,
-    hasSerialLto: hasSerialLto(toolchain.family, link.args),
-  }
+  const isSerial = hasSerialLto(toolchain.family, link.args)
+  const described = { subject: link.output, isCompile: false, isLink: true, hasSerialLto: isSerial }
   const uncached = { kind: 'untouched', ...described, reason: 'not-a-compile', light: false } as const
   const usesCache = (options.cache || options.recache) && !options.verify
   if (links === undefined || !usesCache || hasOtherView(components, call)) return link.isTest ? undefined : uncached
-  if (link.isTest) return planTestLink(components, links, call, toolchain, link)
+  const job = { call, toolchain, link, links }
+  if (link.isTest) return planTestLink(components, job)
   // Whether a link is worth caching can change from run to run, but the inputs of the command around it must not.
   if (hello.commandTracer !== undefined && !link.optimizes) return uncached
 
@@ -67,7 +64,7 @@ export async function planLink(
   }
   const inputBytes = link.inputs.reduce((sum, name) => sum + sizeOf(name), 0)
   const isWorthCaching = () => isRecorded || link.optimizes || links.costs.isWorthCaching(step, inputBytes)
-  const planned = isWorthCaching() && (await planCached(components, links, { call, toolchain, link, isWorthCaching }))
+  const planned = isWorthCaching() && (await planCached(components, { ...job, isWorthCaching }))
   if (planned) return { ...planned, ...described, terminalAffectsOnlyMessages: true }
   const onOutcome = () => times.atSince !== undefined && links.costs.note(step, clock.wallTime() - times.atSince)
   return { ...uncached, onOutcome }
@@ -75,13 +72,12 @@ export async function planLink(
 
 async function planCached(
   components: CcComponents,
-  links: LinkComponents,
-  job: LinkJob,
+  job: CachedLink,
 ): Promise<Omit<Planned, 'subject' | 'isCompile'> | undefined> {
-  const { call, toolchain, link } = job
+  const { call, toolchain, link, links } = job
   const { cwd } = call.hello
   const { output, args } = link
-  const named = await linkAction(components, links.inputs, call, toolchain, link)
+  const named = await linkAction(components, job)
   if (named === undefined || call.launcher === undefined || !mayWrite(components, cwd, named.outputs)) return undefined
   const reported = named.machO && new ReportedLink(components, links, named.machO, cwd)
   if (reported?.verdict === false) return undefined
@@ -96,9 +92,9 @@ async function planCached(
   const key = quoted ? actionKey(withMessages(action, call, quoted.files)) : action.key
   call.times.treeMs = components.clock.now() - call.began.now
 
-  const caching = new LinkCaching(components, links, job, named, reported)
+  const caching = linkCaching(components, job, named, reported)
   const { outputMaxBytes } = links.results
-  const reader = linkReader(components, call, toolchain, args, action.linker)
+  const reader = linkReader(components, job, action)
   const step = inFolder(cwd, output)
   return {
     kind: 'action',
@@ -133,57 +129,35 @@ async function planCached(
 }
 
 /** Checks and stores the result of one link. */
-class LinkCaching implements CachingPlan {
-  readonly #components: CcComponents
-  readonly #links: LinkComponents
-  readonly #job: LinkJob
-  readonly #action: LinkAction
-  readonly #check: InputCheck
-  #isComplete: Promise<boolean> | undefined
-  readonly #reported: ReportedLink | undefined
-  /** Set once the result has been found valid. */
-  #keys: LinkKeys | undefined
-
-  constructor(
-    components: CcComponents,
-    links: LinkComponents,
-    job: LinkJob,
-    action: LinkAction,
-    reported: ReportedLink | undefined,
-  ) {
-    this.#reported = reported
-    this.#components = components
-    this.#links = links
-    this.#job = job
-    this.#action = action
-    this.#check = new InputCheck(components, job.call.began)
-  }
-
-  watchInputs(): void {
-    this.#check.watch(this.#action.paths)
-  }
-
+function linkCaching(
+  components: CcComponents,
+  job: CachedLink,
+  action: LinkAction,
+  reported: ReportedLink | undefined,
+): CachingPlan & { isComplete(): Promise<boolean> } {
+  const { call, link, links, isWorthCaching } = job
+  const { compiler, cwd } = call.hello
+  const check = new InputCheck(components, call.began)
   /** Searches the objects while the link runs. A hit needs no search: the same objects passed it before. */
-  isComplete(): Promise<boolean> {
-    this.#isComplete ??= this.#action.isComplete().catch(() => false) // Then the result is not stored.
-    return this.#isComplete
+  const isComplete = lazy(() => action.isComplete().catch(() => false)) // Then the result is not stored.
+  /** Set once the result has been found valid. */
+  let keys: LinkKeys | undefined
+
+  /** The same call with the compiler, response files and inputs as they are now. */
+  async function again(): Promise<LinkAction | undefined> {
+    const toolchain = await components.toolchains.byDriver(compiler, { cwd, env: call.env })
+    const link = toolchain && (await linkOf(components, call, toolchain))
+    return toolchain && link && linkAction(components, { ...job, toolchain, link })
   }
 
-  objection(produced: Produced): Promise<Uncached | undefined> {
-    return unlessProven(this.#isValid(produced))
-  }
-
-  async #isValid({ result, exitCode }: Produced): Promise<boolean> {
-    const { call, link, isWorthCaching } = this.#job
+  async function isValid({ result, exitCode }: Produced): Promise<boolean> {
     if (whyNothingToStore({ exitCode, stdoutBytes: result.stdout.length }) !== undefined) return false
-    this.#links.costs.note(inFolder(call.hello.cwd, link.output), result.costMs ?? 0)
-    if (!isWorthCaching() || !isDeliverable(this.#components, call, this.#action, result) || !(await this.isComplete()))
-      return false
-    const named = await this.#again().catch(() => undefined) // Then it is not known.
+    links.costs.note(inFolder(cwd, link.output), result.costMs ?? 0)
+    if (!isWorthCaching() || !isDeliverable(components, call, action, result) || !(await isComplete())) return false
+    const named = await again().catch(() => undefined) // Then it is not known.
     const names = quotedSources(result.stderr)
-    const quoted = names && names.length <= QUOTED_SOURCES_MAX && this.#links.inputs.ofFiles(call.hello.cwd, names)
-    if (named?.key !== this.#action.key || !quoted) return false
-    const reported = this.#reported
+    const quoted = names && names.length <= QUOTED_SOURCES_MAX && links.inputs.ofFiles(cwd, names)
+    if (named?.key !== action.key || !quoted) return false
     const { paths, folders = [] } = reported?.report() ?? {}
     const now = reported === undefined ? named : paths && reported.completed(named, paths)
     if (now === undefined) return false
@@ -191,31 +165,23 @@ class LinkCaching implements CachingPlan {
     if (reported && (reported.refreshed(result) !== result || !(await now.isComplete().catch(() => false))))
       return false
     const prints = result.stderr.length + result.stdout.length > 0
-    this.#keys = {
+    keys = {
       inputs: now.key,
       ...(prints && { messages: { key: actionKey(withMessages(now, call, quoted.files)), quoted: names } }),
       ...(paths && { report: { key: named.key, paths } }),
     }
-    return this.#check.areUnchanged({
-      ...joinPaths(now.paths, quoted.paths),
-      examined: pathsIn(call.hello.cwd, folders),
-    })
+    return check.areUnchanged({ ...joinPaths(now.paths, quoted.paths), examined: pathsIn(cwd, folders) })
   }
 
-  /** The build has gone on by now, so it does not wait for the linker's probe. */
-  async store(result: CompileResult, costMs: number): Promise<void> {
-    const verdict = this.#reported?.verdict ?? true
-    if (this.#keys !== undefined && (verdict === true || (await verdict)))
-      await this.#links.results.store(this.#keys, result, costMs)
-  }
-
-  /** The same call with the compiler, response files and inputs as they are now. */
-  async #again(): Promise<LinkAction | undefined> {
-    const { call } = this.#job
-    const { compiler, cwd } = call.hello
-    const toolchain = await this.#components.toolchains.byDriver(compiler, { cwd, env: call.env })
-    const link = toolchain && (await linkOf(this.#components, call, toolchain))
-    return toolchain && link && linkAction(this.#components, this.#links.inputs, call, toolchain, link)
+  return {
+    isComplete,
+    watchInputs: () => check.watch(action.paths),
+    objection: (produced) => unlessProven(isValid(produced)),
+    /** The build has gone on by now, so it does not wait for the linker's probe. */
+    async store(result, costMs) {
+      const verdict = reported?.verdict ?? true
+      if (keys !== undefined && (verdict === true || (await verdict))) await links.results.store(keys, result, costMs)
+    },
   }
 }
 
@@ -231,15 +197,9 @@ interface LinkReader extends DiagnosticsReader {
 }
 
 /** Determines the format of a link's messages, which come from the driver, the linker and LTO. */
-function linkReader(
-  components: CcComponents,
-  call: Call,
-  toolchain: Toolchain,
-  args: readonly string[],
-  linker: Pick<LinkerKind, 'colours'>,
-): LinkReader {
+function linkReader(components: CcComponents, { call, toolchain, link }: LinkJob, { linker }: LinkAction): LinkReader {
   // LTO writes debug information, which records options, if the objects have some.
-  const ofCompiler = readerOf(components, call, toolchain, [...args, '-g'])
+  const ofCompiler = readerOf(components, call, toolchain, [...link.args, '-g'])
   const reader = linker.colours && call.hello.stderrIsTerminal ? withLinkerColours(ofCompiler, call) : ofCompiler
   let wasRepeated = false
   return {

@@ -7,7 +7,6 @@ import type { Planned, Untouched } from '../../../contract/tool.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import { splitInto } from '../../../execution/planning/parts.ts'
 import { unnoted } from '../../../inputs/dependencies.ts'
-import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { reasonText } from '../../reasons.ts'
 import type { CompileInvocation, LocalInvocation } from '../calls/invocation.ts'
 import { randomNamesOf } from '../calls/random-names.ts'
@@ -22,6 +21,7 @@ import type { PrecompiledOrigin } from '../keys/precompiled-headers.ts'
 import { programsFor } from '../toolchain/needed-programs.ts'
 import type { Look } from '../trees/tree-builder.ts'
 import { endAsDriver } from './compiler-splits.ts'
+import type { QueriedCompile } from './concrete-call.ts'
 import { writeOutputs } from './delivery.ts'
 import { confirmFormat, readerOf, readerWithUnknownFormat } from './diagnostics.ts'
 import { ParsedCompile, untouched } from './parsed-compile.ts'
@@ -29,8 +29,9 @@ import type { PackedTree, TreeJob } from './tree-packer.ts'
 import { refusedByWorkers } from './worker-limits.ts'
 
 /** A call that is cached as a whole, its link included. */
-export interface LocalOnlyCall extends LocalInvocation {
-  readonly localOnly: CompileInvocation
+interface LocalOnlyCall extends QueriedCompile {
+  /** Why it stays on this machine. */
+  readonly local: LocalInvocation
 }
 
 /** Dependency lists are short, so it takes more of them than of compiles to keep peers busy. */
@@ -39,19 +40,18 @@ const LISTS_AT_ONCE = 8
 /** Plans a configure test, a dependency list or a module scan. Most end before a peer could answer, but the next build repeats them. */
 export async function planLocalOnly(
   components: CcComponents,
-  call: Call,
-  local: LocalOnlyCall,
-  toolchain: Toolchain,
+  job: LocalOnlyCall,
   /** Set for one of many lists, which may go to a peer. */
   siblings?: Siblings,
 ): Promise<Planned | Untouched> {
   const { localOnlyLookups } = components
+  const { call, local, invocation } = job
   const isProbe = local.reason === 'configure-test'
   // The order in which the preprocessor's text and its messages arrive in one file cannot be repeated.
-  if (isProbe && local.localOnly.output === STDOUT_NAME && !call.hello.streamsAreSeparate) return untouched(call, local)
+  if (isProbe && invocation.output === STDOUT_NAME && !call.hello.streamsAreSeparate) return untouched(call, local)
   // A private call tells nothing about what the mesh has.
   const asksMesh = localOnlyLookups.asks() && unnoted(() => components.privacy.ofJob({ call })) === undefined
-  const { compile, plan } = localOnlyCall(components, call, local, toolchain)
+  const { compile, plan } = localOnlyCall(components, job)
   const cache = { lookup: asksMesh ? 'mesh' : 'storage', store: 'later', isProbe } as const
   const onOutcome = (outcome: Outcome) => {
     if (outcome.kind !== 'finished' || outcome.lookup === undefined) return
@@ -77,18 +77,16 @@ export async function planLocalOnly(
 /** Plans `-MM *.c` as one action for each source. A build waits for all of them before it starts, so peers are worth asking. */
 export function planDependencyLists(
   components: CcComponents,
-  call: Call,
-  local: LocalInvocation,
+  { call, local, toolchain }: Omit<LocalOnlyCall, 'invocation'>,
   lists: readonly CompileInvocation[],
-  toolchain: Toolchain,
 ): Untouched {
   const { hello } = call
   if (hello.stderrIsTerminal && readerOf(components, call, toolchain, hello.args).format === undefined)
     return untouched(call, local)
   const siblings = { look: {}, netFailures: 0 }
-  const parts = lists.map((localOnly) => ({
-    args: localOnly.args,
-    plan: (part: Call) => planLocalOnly(components, part, { ...local, localOnly }, toolchain, siblings),
+  const parts = lists.map((invocation) => ({
+    args: invocation.args,
+    plan: (part: Call) => planLocalOnly(components, { call: part, local, invocation, toolchain }, siblings),
   }))
   const note = call.options.announces ? announcedReason(local.reason, reasonText(local.reason, 'cc')) : undefined
   const split = splitInto(parts, {
@@ -102,25 +100,21 @@ export function planDependencyLists(
 /** Plans a precompiled header. Reusing the stored one also makes every compile that includes it a cache hit. */
 export async function planPrecompiledHeader(
   components: CcComponents,
-  call: Call,
-  local: LocalOnlyCall,
-  toolchain: Toolchain,
+  job: LocalOnlyCall,
 ): Promise<Planned | Untouched> {
   const { precompiled } = components
-  if (
-    recordsTerminal(local.localOnly, toolchain) &&
-    !(await confirmFormat(components, call, toolchain, local.localOnly.args))
-  )
+  const { call, local, invocation, toolchain } = job
+  if (recordsTerminal(invocation, toolchain) && !(await confirmFormat(components, job)))
     return { ...untouched(call, local), uncached: { reason: 'terminal' } }
-  const { compile, plan } = localOnlyCall(components, call, local, toolchain)
+  const { compile, plan } = localOnlyCall(components, job)
   const tree = await compile.scan()
   const { identity, ...action } = compile.action(tree)
   if (identity === undefined) return { ...untouched(call, local), noTree: compile.noTree, uncached: compile.uncached }
-  const holdsTimes = FAMILIES[local.localOnly.family].precompiled.recordsFileTimes(local.localOnly.args)
+  const holdsTimes = FAMILIES[invocation.family].precompiled.recordsFileTimes(invocation.args)
   const description = holdsTimes ? { ...identity.description, usesTimestamp: true } : identity.description
   const searched = tree?.searched ?? (await components.treePacker.searchPathOf(compile.job))
   const timed = compileIdentity(exactHeader(description, compile.job, searched), { env: call.env })
-  const source = { path: absolutePath(call.hello.cwd, local.localOnly.source), language: local.localOnly.language }
+  const source = { path: absolutePath(call.hello.cwd, invocation.source), language: invocation.language }
   const making = (): PrecompiledOrigin => {
     const own = tree?.compileFacts && layoutOf(identity.description, tree.compileFacts)
     const naming = tree?.compileFacts ? namingUses(tree.compileFacts.naming) : []
@@ -155,8 +149,8 @@ function exactHeader(
 }
 
 /** What all local-only plans have in common. */
-function localOnlyCall(components: CcComponents, call: Call, local: LocalOnlyCall, toolchain: Toolchain) {
-  const { localOnly: invocation, reason, light } = local
+function localOnlyCall(components: CcComponents, { call, local, invocation, toolchain }: LocalOnlyCall) {
+  const { reason, light } = local
   // A linker checks for a terminal by itself.
   const asksLinker = invocation.mode === 'link' && call.hello.stderrIsTerminal
   const reader = asksLinker ? readerWithUnknownFormat(call) : readerOf(components, call, toolchain, invocation.args)

@@ -26,13 +26,8 @@ export function seenFromElsewhere(invocation: Invocation, given: readonly string
   if (invocation.kind === 'compile') return invocation
   const { reason, light, separate, localOnly } = invocation
   const isLink = localOnly === undefined || localOnly.mode === 'link'
-  return {
-    kind: 'local',
-    reason,
-    light,
-    ...(separate && !separate.link && { separate }),
-    ...(!isLink && { localOnly }),
-  }
+  const allowed = { ...(separate && !separate.link && { separate }), ...(!isLink && { localOnly }) }
+  return { kind: 'local', reason, light, ...allowed }
 }
 
 /** The directories of translations and locales, which decide how diagnostics look. */

@@ -56,10 +56,7 @@ export class ParsedCompile {
     const { call, invocation, toolchain, reader, extent, randomNames } = init
     const { hello, env } = call
     const { format } = reader
-    const shippedEnv = [
-      ...(format === undefined ? shippedEnvironment(env) : shippedWithoutLocale(env)),
-      ...recordedPwd(env),
-    ]
+    const shipped = format === undefined ? shippedEnvironment(env) : shippedWithoutLocale(env)
     this.#components = components
     this.#init = init
     this.check = new ResultCheck(components, init, this)
@@ -74,7 +71,7 @@ export class ParsedCompile {
       invocation,
       toolchain,
       env,
-      shippedEnv,
+      shippedEnv: [...shipped, ...recordedPwd(env)],
       format,
       movable: extent === 'compile' && hello.calledAs === undefined,
       randomNames,

@@ -6,15 +6,16 @@ import { inFolder } from '../../../base/paths/file-name.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import { type Packed, textShipment } from '../../../execution/remote/shipment.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
+import { hasPreprocessedSource } from '../calls/source-language.ts'
 import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
 import { isExact, preprocessCommand, textObjection } from '../preprocessed/preprocess.ts'
 import { sdkFolder, sdkIn } from '../preprocessed/sdk.ts'
-import { type ShippableText, shippableText, type TextOrigin } from '../preprocessed/shippable-text.ts'
+import { shippableText, type TextOrigin } from '../preprocessed/shippable-text.ts'
 import { remoteArguments } from '../preprocessed/text-arguments.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
+import type { PreprocessorRun } from './local-preprocessor.ts'
 import { canRunCompiler, runPreprocessor } from './local-preprocessor.ts'
-import type { PreprocessorRun } from './preprocessor-run.ts'
 import type { TreeJob } from './tree-packer.ts'
 
 /** A compile in preprocessed mode. */
@@ -25,18 +26,16 @@ export interface Preprocessed extends Packed, Pick<PreprocessorRun, 'unwritten'>
   readonly outputsWith?: ((object: Content) => ReadonlyMap<string, Content>) | undefined
 }
 
-type TextJob = TreeJob & Pick<TextOrigin, 'hasUnknownInputs'>
-
 /** Preprocesses a source locally, for peers that take no input tree. `outputs` are those that the cache knows the call by. */
 export async function preprocess(
   components: CcComponents,
   call: Call,
-  job: TextJob,
+  job: TreeJob & Pick<TextOrigin, 'hasUnknownInputs'>,
   outputs: readonly string[] = [],
   platform: NodeJS.Platform = process.platform,
 ): Promise<Preprocessed | LocalReason> {
-  const { files } = components
-  const { invocation, toolchain, shippedEnv } = job
+  const { files, privacy } = components
+  const { invocation, toolchain, shippedEnv, hasUnknownInputs } = job
   const { cwd } = call.hello
   const objection = invocation.needsTree ?? textObjection(invocation, toolchain.version, platform)
   if (objection !== undefined) return objection
@@ -47,23 +46,25 @@ export async function preprocess(
   if (msvcVersion === undefined) return 'host-specific'
 
   const [main, ...others] = isExact(invocation) ? outputs : []
-  const run = await preprocessed(components, call, job, others)
+  if (!canRunCompiler(call)) return 'preprocess-failed'
+  const run = await sourceText(components, call, job, others)
   if (typeof run === 'string') return run
-  const { text, others: written, unwritten, marked } = run
+  const { bytes, others: written, unwritten } = run
+  // Without an input tree, this is the first time that the included files are known.
+  const marked = preprocessedFiles(bytes)
+  const reason = privacy.ofFilesRead(call, [invocation.source, ...marked])
+  if (reason !== undefined) return reason
+  const read = (name: string) => files.read(inFolder(cwd, name), SOURCE_MAX_BYTES)
+  const origin = { version: toolchain.version, llvmMajor: llvmMajorOf(toolchain), read, hasUnknownInputs }
+  const text = shippableText(invocation, bytes, origin)
   if (text.kind === 'local') return text.reason
 
   const remote = remoteArguments(invocation)
+  const args = [...msvcVersion, ...remote.args]
   return {
-    request: {
-      toolchain: toolchain.id,
-      args: [...msvcVersion, ...remote.args],
-      cwd,
-      env: shippedEnv,
-      outputs: remote.outputs,
-      ...(sdk && { sdk }),
-    },
+    request: { toolchain: toolchain.id, args, cwd, env: shippedEnv, outputs: remote.outputs, ...(sdk && { sdk }) },
     shipment: await textShipment(remote.inputPath, text.bytes),
-    files: marked,
+    files: hasPreprocessedSource(invocation) ? [] : marked,
     unwritten,
     outputsWith: main !== undefined && written ? (object) => new Map([[main, object], ...written]) : undefined,
   }
@@ -81,37 +82,22 @@ async function msvcVersionArgs(
   return defaults?.args.filter((arg) => arg.startsWith('-fms-compatibility-version='))
 }
 
-async function preprocessed(
+/** The preprocessor's output, or the source itself if it needs no preprocessing. */
+async function sourceText(
   components: CcComponents,
   call: Call,
-  { invocation, toolchain, hasUnknownInputs }: TextJob,
+  { invocation, toolchain }: TreeJob,
   others: readonly string[],
-): Promise<
-  (Omit<PreprocessorRun, 'child'> & { readonly text: ShippableText; readonly marked: readonly string[] }) | LocalReason
-> {
-  const { files, privacy } = components
-  const { version, family } = toolchain
-  const { cwd } = call.hello
-  if (!canRunCompiler(call)) return 'preprocess-failed'
-  const read = (name: string) => files.read(inFolder(cwd, name), SOURCE_MAX_BYTES)
-  // Without an input tree, this is the first time that the included files are known.
-  const checked = (bytes: Uint8Array): ShippableText => {
-    const reason = privacy.ofFilesRead(call, [invocation.source, ...preprocessedFiles(bytes)])
-    return reason === undefined
-      ? shippableText(invocation, bytes, { version, llvmMajor: llvmMajorOf(toolchain), read, hasUnknownInputs })
-      : { kind: 'local', reason }
-  }
-  if (preprocessCommand(invocation) === undefined) {
-    const bytes = read(invocation.source)
+): Promise<(Omit<PreprocessorRun, 'child'> & { readonly bytes: Uint8Array }) | LocalReason> {
+  if (hasPreprocessedSource(invocation)) {
+    const bytes = components.files.read(inFolder(call.hello.cwd, invocation.source), SOURCE_MAX_BYTES)
     const written = others.length === 0 ? new Map() : undefined
-    return bytes === undefined
-      ? 'preprocess-failed'
-      : { text: checked(bytes), marked: [], others: written, unwritten: new Map() }
+    return bytes ? { bytes, others: written, unwritten: new Map() } : 'preprocess-failed'
   }
   const argsFor = (given: typeof invocation) => preprocessCommand(given) ?? []
-  const mode = FAMILIES[family].preprocessed.args
-  const run = await runPreprocessor(components, call, { invocation, toolchain, mode, argsFor, others })
+  const mode = FAMILIES[toolchain.family].preprocessed.args
+  const run = await runPreprocessor(components, { call, invocation, toolchain, mode, argsFor, others })
   if (run?.child.overflowed) return 'input-too-large'
   if (run?.child.exitCode !== 0 || run.child.stderr.length > 0) return 'preprocess-failed'
-  return { ...run, text: checked(run.child.stdout), marked: preprocessedFiles(run.child.stdout) }
+  return { ...run, bytes: run.child.stdout }
 }

@@ -23,7 +23,8 @@ import { fileAt, hiddenFromText, unnamedPrecompiled } from '../preprocessed/hidd
 import { sdkFolder } from '../preprocessed/sdk.ts'
 import { environmentFacts } from '../toolchain/environment-effects.ts'
 import { treeArguments } from '../trees/tree-arguments.ts'
-import { preprocessorArgs, type QueriedCompile, queryPreprocessor } from './input-queries.ts'
+import type { QueriedCompile } from './concrete-call.ts'
+import { preprocessorArgs, queryPreprocessor } from './input-queries.ts'
 import { asClangLists, NO_FILE } from './reported-inputs.ts'
 import type { TreeJob } from './tree-packer.ts'
 

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { lazy } from '../../../base/collections/memoize.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
@@ -23,8 +24,8 @@ import { importsModules } from '../includes/module-inputs.ts'
 import { actionKey } from '../keys/action-key.ts'
 import { hiddenFromText } from '../preprocessed/hidden-from-text.ts'
 import { CompilerReport } from './compiler-report.ts'
-import { concreteArgs, runsOtherPrograms } from './concrete-call.ts'
-import { preprocessorArgs, type QueriedCompile, queryPreprocessor } from './input-queries.ts'
+import { concreteArgs, type QueriedCompile, runsOtherPrograms } from './concrete-call.ts'
+import { preprocessorArgs, queryPreprocessor } from './input-queries.ts'
 import type { PreprocessedKey } from './preprocessed-key.ts'
 import { filesOfRule, firstUnknown, hasUnspellableName, NO_FILE, reportedIn, wasSearched } from './reported-inputs.ts'
 import type { PackedTree } from './tree-packer.ts'
@@ -65,7 +66,7 @@ export class ResultCheck {
     this.#init = init
     this.#compile = compile
     this.#check = new InputCheck(components, init.call.began)
-    this.report = new CompilerReport(components, init, () => compile.tree)
+    this.report = new CompilerReport(components, init, () => compile.tree?.timeMacros)
   }
 
   watchInputs(): void {
@@ -259,11 +260,7 @@ export class ResultCheck {
     if (present?.id !== toolchain.id || runsOtherPrograms(components, call, invocation)) return false
     if (!args.some((arg) => arg.startsWith('@') || arg.startsWith('--config'))) return true
     const now = expandResponseFiles(await concreteArgs(components, call, toolchain), cwd, components.files)
-    return (
-      typeof now !== 'string' &&
-      now.length === invocation.args.length &&
-      now.every((arg, at) => arg === invocation.args[at])
-    )
+    return isDeepStrictEqual(now, invocation.args)
   }
 }
 

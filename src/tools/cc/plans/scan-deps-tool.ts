@@ -44,7 +44,7 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
   if (parsed.kind !== 'compile' || parsed.mode !== 'object' || parsed.modules !== undefined) return undefined
   const { dependency } = parsed
   if (dependency?.args[0] !== '-MD' || parsed.extraOutputs.length > 0) return undefined
-  const localOnly: CompileInvocation = {
+  const invocation: CompileInvocation = {
     ...parsed,
     mode: 'dependencies',
     output: STDOUT_NAME,
@@ -52,7 +52,7 @@ async function plan(components: CcComponents, call: Call): Promise<Planned | Unt
     extraInputs: [...parsed.extraInputs, scanner],
     modules: { kind: 'named', imports: [] },
   }
-  const planned = await planLocalOnly(components, compile, { ...SCAN, localOnly }, toolchain)
+  const planned = await planLocalOnly(components, { call: compile, local: SCAN, invocation, toolchain })
   if (planned.kind !== 'action' || planned.caching === undefined) return undefined
   const { caching } = planned
   return {

@@ -1,12 +1,9 @@
-import type { AnnouncedToolchain, Announcement } from '../../../protocols/announcement.ts'
-import type { PeerId } from '../../../protocols/mesh.ts'
+import type { AnnouncedToolchain } from '../../../protocols/announcement.ts'
+import type { KnownPeer } from '../../../scheduler/peers/peer-table.ts'
 import { makesFor, readTarget, runsOn, type Target } from '../../../toolchain/targets.ts'
 import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
 
-export interface AnnouncedPeer {
-  readonly id: PeerId
-  readonly announcement: Announcement
-}
+export type AnnouncedPeer = Pick<KnownPeer, 'id' | 'announcement'>
 
 /** The peers that offer to compile and link for a target. */
 export function programMakers(peers: readonly AnnouncedPeer[], target: Target): readonly AnnouncedPeer[] {
@@ -16,21 +13,15 @@ export function programMakers(peers: readonly AnnouncedPeer[], target: Target): 
   )
 }
 
-export interface ChosenMakers {
-  readonly makers: readonly AnnouncedPeer[]
-  /** The compiler that most of them have. */
-  readonly toolchain: AnnouncedToolchain
-}
-
 /**
- * Chooses the peers to ask first. Machines of the target's platform come first, because others may lack its C library.
- * An architecture alone means Linux, or another system if no Linux peer has it.
+ * Chooses the peers to ask first, and the compiler that most of them have. Machines of the target's platform come first,
+ * because others may lack its C library. An architecture alone means Linux, or another system if no Linux peer has it.
  */
 export function chooseMakers(
   peers: readonly AnnouncedPeer[],
   target: Target,
   family?: CompilerFamily,
-): ChosenMakers | undefined {
+): { readonly makers: readonly AnnouncedPeer[]; readonly toolchain: AnnouncedToolchain } | undefined {
   for (const wanted of [readTarget(target.triple) ?? target, target]) {
     const able = programMakers(peers, wanted)
     const native = able.filter(({ announcement }) => runsOn(announcement, wanted))

@@ -8,6 +8,7 @@ import type { Action, Declined, DiagnosticsReader } from '../../../contract/acti
 import type { Planned, Tool } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import { printAll } from '../../../execution/calls/launcher-connection.ts'
+import { VERBATIM_READER } from '../../../execution/planning/delivery.ts'
 import type { ProjectShipment } from '../../../execution/remote/shipment.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import { isSchedulable, type KnownPeer } from '../../../scheduler/peers/peer-table.ts'
@@ -63,13 +64,8 @@ function plan(components: CcComponents, call: Call): Planned {
   if (first === undefined) throw notBuilt(components, target)
 
   const subject = program.sources[0]?.name ?? program.outputs[0] ?? inputs.tool
-  const command = {
-    toolchain: first.toolchain.id,
-    args,
-    cwd: remoteCwd,
-    env: shippedEnvironment(env),
-    outputs: program.outputs,
-  }
+  const { outputs } = program
+  const command = { toolchain: first.toolchain.id, args, cwd: remoteCwd, env: shippedEnvironment(env), outputs }
   const bytes = inputs.files.reduce((sum, file) => sum + file.bytes.length, 0)
   const size = { source: inFolder(cwd, `${subject} ${target.name}`), bytes }
   const [linked] = program.mode === 'link' ? program.outputs : []
@@ -162,12 +158,7 @@ function adapted(
   return {
     ...action,
     command: { ...action.command, args, outputs },
-    inputs: {
-      ...inputs,
-      files,
-      folders,
-      target: readTarget(triple) === undefined ? target.name : triple,
-    },
+    inputs: { ...inputs, files, folders, target: readTarget(triple) === undefined ? target.name : triple },
     outputs: expected(program, outputs),
   }
 }
@@ -180,29 +171,19 @@ function expected({ mode, sources }: ProgramCall, paths: readonly string[]): rea
 const MAIN_OUTPUT = { link: 'program', object: 'object', assembly: 'text', preprocess: 'optional' } as const
 
 /** Only the peer can compile it, so its diagnostics are shown as they are. */
-const AS_PRINTED: DiagnosticsReader = {
-  format: undefined,
-  ownFormat: undefined,
-  isCommon: async () => true,
-  show: async (stderr) => stderr,
-  showOwn: async (stderr) => stderr,
-}
+const AS_PRINTED: DiagnosticsReader = { ...VERBATIM_READER, format: undefined, ownFormat: undefined }
 
 function notBuilt({ nameOf }: CcComponents, { name }: Target, declined?: Declined): ImpossibleError {
   const onlyPeers = `only another machine can compile for ${name}`
-  if (declined?.reason === 'remote-off')
-    return new ImpossibleError(onlyPeers, 'drop `--no-remote`, or install a cross compiler')
-  if (
-    declined?.reason === 'node-unsafe' ||
-    declined?.reason === 'records-unavailable' ||
-    declined?.reason === 'other-mesh'
-  )
-    return new ImpossibleError(`${onlyPeers}, but ${LOCAL_REASONS[declined.reason].why}`, 'see `hybridgrid doctor`')
-  if (declined?.reason === 'local-only' || declined?.reason === 'private-input')
-    return new ImpossibleError(`${onlyPeers}, but ${LOCAL_REASONS[declined.reason].why}`, 'install a cross compiler')
-  if (declined?.reason === 'write-failed')
+  const reason = declined?.reason
+  if (reason === 'remote-off') return new ImpossibleError(onlyPeers, 'drop `--no-remote`, or install a cross compiler')
+  if (reason === 'node-unsafe' || reason === 'records-unavailable' || reason === 'other-mesh')
+    return new ImpossibleError(`${onlyPeers}, but ${LOCAL_REASONS[reason].why}`, 'see `hybridgrid doctor`')
+  if (reason === 'local-only' || reason === 'private-input')
+    return new ImpossibleError(`${onlyPeers}, but ${LOCAL_REASONS[reason].why}`, 'install a cross compiler')
+  if (reason === 'write-failed')
     return new ImpossibleError('the outputs could not be written', 'check the permissions and the free disk space')
-  if (declined?.reason === 'no-peers')
+  if (reason === 'no-peers')
     return new ImpossibleError(
       `the machines for ${name} have stopped answering`,
       'see `hybridgrid peers` and `hybridgrid doctor`',

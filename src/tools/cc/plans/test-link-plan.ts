@@ -8,32 +8,26 @@ import type { Produced } from '../../../contract/action.ts'
 import type { Planned } from '../../../contract/tool.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import { writeFiles } from '../../../execution/planning/delivery.ts'
-import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { hasRandomName, type RandomNames, randomNamesOf } from '../calls/random-names.ts'
-import type { CcComponents, LinkComponents } from '../components.ts'
+import type { CcComponents } from '../components.ts'
 import { type ActionDescription, actionKey } from '../keys/action-key.ts'
 import { identityOf, withFailures } from '../keys/identity.ts'
 import { storedObject } from '../keys/test-results.ts'
-import type { LinkInvocation } from '../links/link-invocation.ts'
 import { quotesSource } from '../links/quoted-sources.ts'
 import { readerWithUnknownFormat } from './diagnostics.ts'
+import type { LinkJob } from './link-action.ts'
 import { isDeliverable, type LinkAction, linkAction, mayWrite, withMessages } from './link-action.ts'
 
 /** Plans the link of a configure test whose object was compiled separately, as in CMake. Undefined if it is not cached. */
-export async function planTestLink(
-  components: CcComponents,
-  { inputs }: LinkComponents,
-  call: Call,
-  toolchain: Toolchain,
-  link: LinkInvocation,
-): Promise<Planned | undefined> {
+export async function planTestLink(components: CcComponents, job: LinkJob): Promise<Planned | undefined> {
+  const { call, toolchain, link } = job
   const { cwd, stderrIsTerminal } = call.hello
   const { args, output } = link
   const randomNames = randomNamesOf({ cwd, args })
   // LTO objects hide the names, and so are never cached themselves.
   if (stderrIsTerminal || (link.optimizes && randomNames.length > 0)) return undefined
   const identify = async () => {
-    const action = await linkAction(components, inputs, call, toolchain, link)
+    const action = await linkAction(components, job)
     const description = action && described(components, call, action, randomNames)
     return description && { action, description, key: actionKey(description) }
   }

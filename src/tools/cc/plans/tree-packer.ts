@@ -1,10 +1,10 @@
 import { type DiagnosticsFormat, formatName } from '../../../action/diagnostic-format.ts'
 import { isOfKernel, isOfMachine } from '../../../action/shown-paths.ts'
 import { Tree } from '../../../action/tree.ts'
-import type { PathState } from '../../../base/files/path-states.ts'
+import type { Clock } from '../../../base/clock.ts'
+import type { Sha256Hex } from '../../../base/data/digest.ts'
 import { TREE_REFUSED_MS } from '../../../base/limits/limits.ts'
 import { type ClockUse, localDate, type Moment, whyNotLookedUp } from '../../../cache/cacheable.ts'
-import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
 import type { LauncherHello } from '../../../execution/calls/launcher-connection.ts'
 import type { Packed, TreeShipment } from '../../../execution/remote/shipment.ts'
 import { disk } from '../../../inputs/reads.ts'
@@ -16,7 +16,6 @@ import { hasRandomName, type RandomNames } from '../calls/random-names.ts'
 import { clockUse } from '../calls/time-macros.ts'
 import { vouchedFacts } from '../calls/unlisted-options.ts'
 import { terminalFacts } from '../diagnostics/recorded-terminal.ts'
-import type { TargetDecision } from '../includes/default-search-path.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
 import { type DirectoryFacts, type FileNaming, movableRoot, recordsNamesLiterally } from '../keys/movable.ts'
 import type { PrecompiledHeaders } from '../keys/precompiled-headers.ts'
@@ -25,13 +24,13 @@ import { recordsPreprocessing } from '../preprocessed/preprocess.ts'
 import { environmentFacts } from '../toolchain/environment-effects.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { FitTree } from '../trees/built-tree.ts'
-import type { Frontend } from '../trees/frontend.ts'
 import { localOnlyArguments, type TreeArguments, treeArguments } from '../trees/tree-arguments.ts'
-import type { Look, TreeBuilder, TreeContext } from '../trees/tree-builder.ts'
+import type { TreeBuilder, TreeContext } from '../trees/tree-builder.ts'
 import { mayBeRedirected } from './comparison.ts'
-import { type CompileTimeComponents, compileTime } from './compile-time.ts'
+import { compileTime } from './compile-time.ts'
 
-export interface TreePackerComponents extends CompileTimeComponents {
+export interface TreePackerComponents {
+  readonly clock: Clock
   readonly trees: TreeBuilder
   /** Whether a peer announces that it takes input trees. */
   readonly takesTrees: (peer: PeerId) => boolean
@@ -42,14 +41,11 @@ export interface TreePackerComponents extends CompileTimeComponents {
 }
 
 /** A command with its input tree. */
-export interface PackedTree extends Packed {
+export interface PackedTree extends Packed, Pick<FitTree, 'inputs' | 'pathStates' | 'decision'> {
   readonly shipment: TreeShipment
   readonly clocks: ClockUse
   /** The time macros that it uses, even if SOURCE_DATE_EPOCH fixes them. */
   readonly timeMacros?: ClockUse
-  readonly inputs: () => InputPaths
-  /** Every path that the latest scan examined. */
-  readonly pathStates: () => readonly PathState[]
   /** False if a peer would write its own time or time zone into the object. */
   readonly distributable: boolean
   /** Whether the assembler may look for a file, which preprocessed source would not bring along. */
@@ -62,13 +58,12 @@ export interface PackedTree extends Packed {
   readonly randomNames?: RandomNames | undefined
   readonly revision?: ActionDescription['revision']
   readonly facts?: ActionDescription['facts']
-  readonly decision?: TargetDecision | undefined
   /** The search path, unless the source has added to `facts`. */
   readonly searched?: FitTree['searched']
 }
 
 /** What an input tree is built from. */
-export interface TreeJob {
+export interface TreeJob extends Pick<TreeContext, 'look' | 'frontend' | 'expectsFolders' | 'onBlocked'> {
   readonly hello: Pick<LauncherHello, 'compiler' | 'calledAs' | 'cwd' | 'utcOffsetSeconds'>
   readonly invocation: CompileInvocation
   readonly toolchain: Toolchain
@@ -80,13 +75,8 @@ export interface TreeJob {
   readonly format?: DiagnosticsFormat | undefined
   /** Whether the result may be shared with other worktrees. */
   readonly movable?: boolean
-  /** Lets the parts of one call share their file checks. */
-  readonly look?: Look | undefined
   /** For a configure test: the names that its next run will not have. */
   readonly randomNames?: RandomNames | undefined
-  readonly frontend?: Frontend | undefined
-  readonly expectsFolders?: TreeContext['expectsFolders']
-  readonly onBlocked?: TreeContext['onBlocked']
   /** Called with the reason if there is no tree. */
   readonly onNoTree?: ((why: NoTree) => void) | undefined
 }
@@ -132,32 +122,27 @@ export class TreePacker {
     { args, outputs }: TreeArguments,
     extent: 'apart' | 'whole',
   ): Promise<PackedTree | undefined> {
-    const { hello, invocation, toolchain, env, shippedEnv, format, movable, look, randomNames, frontend, onBlocked } =
-      job
+    const { precompiled, trees } = this.#components
+    const { hello, invocation, toolchain, env, shippedEnv, format, movable, randomNames } = job
     const { cwd, calledAs } = hello
     const localOnly = extent === 'whole'
     const linked = localOnly && invocation.mode === 'link'
     const compiler = compilerOf(job)
-    const built = await this.#components.trees.build(invocation, {
-      toolchain,
+    const sourceOfPrecompiled = (digest: Sha256Hex) => precompiled.sourceOf(digest)
+    const built = await trees.build(invocation, {
+      ...job,
       compiler,
       calledAs,
       cwd,
-      env,
       outputs,
-      expectsFolders: job.expectsFolders,
       linked,
-      look,
-      frontend,
-      onBlocked,
-      sourceOfPrecompiled: (digest) => this.#components.precompiled.sourceOf(digest),
+      sourceOfPrecompiled,
     })
     if (built.kind === 'unfit') {
       job.onNoTree?.({ reason: built.why, cause: built.cause })
       return undefined
     }
     if (randomNames?.length && !mayBeRenamed(job, randomNames, built)) return undefined
-    const { precompiled } = this.#components
     const sharesDebugInfo = this.sharesDebugInfo(env)
     // A local-only action may itself be making a precompiled header, and would then wait for itself.
     const tree = await (localOnly ? precompiled.marked(built.tree) : precompiled.markedInTime(built.tree))
@@ -176,9 +161,10 @@ export class TreePacker {
     }
     const root = movable ? movableRoot(compileFacts) : undefined
     const { decision, absoluteLookups = [] } = built
+    const formatField = formatName(format) === '' ? {} : { format } // The plain format is left out of requests.
     const driver = (calledAs ?? compiler) === toolchain.driver ? undefined : toolchain.driver
     return {
-      request: { ...request, ...formatField(format), ...(root && { root }), ...(calledAs && { calledAs }) },
+      request: { ...request, ...formatField, ...(root && { root }), ...(calledAs && { calledAs }) },
       compileFacts:
         built.openedPaths && (movable || (invocation.mode === 'precompile' && !calledAs)) ? compileFacts : undefined,
       randomNames,
@@ -240,11 +226,6 @@ function mayBeRenamed({ invocation, toolchain, hello }: TreeJob, names: RandomNa
   if (isOnlyInOutput && writesOneFile && mayBeRedirected(invocation, toolchain.target)) return true
   const keepsLengths = names.every(([name, placeholder]) => name.length === placeholder.length)
   return keepsLengths && recordsNamesLiterally(invocation, naming)
-}
-
-/** The plain format is left out of requests. */
-function formatField(format: DiagnosticsFormat | undefined): { readonly format?: DiagnosticsFormat | undefined } {
-  return formatName(format) === '' ? {} : { format }
 }
 
 /** Everything that goes into the action key. Undefined if the result depends on more, such as the time. */

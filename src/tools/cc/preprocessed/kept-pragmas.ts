@@ -88,13 +88,10 @@ class SourceLocations {
 
   /** Finds the last line marker before `start`, such as `# 12 "dir/file.h" 1 3`. */
   #findMarker(start: number): void {
-    for (
-      let at = this.#text.lastIndexOf('\n# ', start);
-      at >= this.#marker.end;
-      at = this.#text.lastIndexOf('\n# ', at - 1)
-    ) {
-      const end = this.#text.indexOf('\n', at + 1)
-      const [, line, name] = /^# (\d+) "((?:[^"\\]|\\.)*)"/.exec(this.#text.toString('utf8', at + 1, end)) ?? []
+    const text = this.#text
+    for (let at = text.lastIndexOf('\n# ', start); at >= this.#marker.end; at = text.lastIndexOf('\n# ', at - 1)) {
+      const end = text.indexOf('\n', at + 1)
+      const [, line, name] = /^# (\d+) "((?:[^"\\]|\\.)*)"/.exec(text.toString('utf8', at + 1, end)) ?? []
       if (line === undefined || name === undefined) continue
       this.#marker = { end, file: name.replace(/\\(.)/g, '$1'), line: Number(line) }
       this.#counted = { at: end + 1, line: Number(line) }

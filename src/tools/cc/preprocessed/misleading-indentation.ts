@@ -1,3 +1,4 @@
+import { lazy } from '../../../base/collections/memoize.ts'
 import { type Guard, guardsIn, keywordNames } from './guards.ts'
 import type { ReadIncluded } from './kept-pragmas.ts'
 import { closerOf, fileOf, isCode, lineStart, type Region, regionAt, type Token, tokenAfter } from './source-layout.ts'
@@ -109,11 +110,15 @@ function widthOf(start: string, tabWidth: number): number {
 
 /** All definitions in the output of `gcc -fdirectives-only`. */
 class Macros {
-  readonly #text: string
-  #bodies: Map<string, string[]> | undefined
+  readonly #all: () => ReadonlyMap<string, readonly string[]>
 
   constructor(text: string) {
-    this.#text = text
+    this.#all = lazy(() => {
+      const bodies = new Map<string, string[]>()
+      for (const [, name = '', body = ''] of text.matchAll(/\n#define (\w+)(.*)/g))
+        bodies.getOrInsert(name, []).push(body)
+      return bodies
+    })
   }
 
   has(name: string): boolean {
@@ -140,14 +145,5 @@ class Macros {
       for (const word of piece.match(/\w+/g) ?? []) pieces.add(this.#all().get(word)?.join() ?? '')
     }
     return false
-  }
-
-  #all(): ReadonlyMap<string, readonly string[]> {
-    if (this.#bodies !== undefined) return this.#bodies
-    const bodies = new Map<string, string[]>()
-    for (const [, name = '', body = ''] of this.#text.matchAll(/\n#define (\w+)(.*)/g))
-      bodies.set(name, [...(bodies.get(name) ?? []), body])
-    this.#bodies = bodies
-    return bodies
   }
 }

@@ -1,6 +1,7 @@
 import type { LocalReason } from '../../../action/local-reason.ts'
 import { majorVersion } from '../../../toolchain/toolchain.ts'
 import type { CompileInvocation, OptionTrait } from '../calls/invocation.ts'
+import { argsWithoutLink } from '../calls/reading-options.ts'
 import { argsOf } from '../calls/shared-options.ts'
 import { hasPreprocessedSource } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
@@ -35,19 +36,10 @@ export function textObjection(
  * the source is already preprocessed and can be sent as it is.
  */
 export function preprocessCommand(invocation: CompileInvocation): readonly string[] | undefined {
-  const { family, language, source, mode, options, dependency } = invocation
+  const { family, language, source, dependency } = invocation
   if (hasPreprocessedSource(invocation)) return undefined
-  // A command that does not link keeps its linker options, so that clang still warns that they are unused.
-  const read = mode === 'link' ? options.filter(({ stage }) => stage !== 'link') : options
-  return [
-    '-E',
-    ...FAMILIES[family].preprocessed.args,
-    ...read.flatMap(({ args }) => args),
-    ...(dependency?.args ?? []),
-    '-x',
-    language,
-    source,
-  ]
+  const { args } = FAMILIES[family].preprocessed
+  return ['-E', ...args, ...argsWithoutLink(invocation), ...(dependency?.args ?? []), '-x', language, source]
 }
 
 /** Traits of options that require `-fpreprocessed` when gcc compiles the preprocessed source. */

@@ -1,11 +1,8 @@
 import { sha256 } from '../../../base/data/digest.ts'
+import type { SyncFiles } from '../../../base/files/sync-files.ts'
 import { SDK_SETTINGS_MAX_BYTES } from '../../../base/limits/limits.ts'
 import type { Sdk } from '../../../protocols/compile.ts'
 import type { ClassifiedOption } from '../calls/invocation.ts'
-
-interface Reader {
-  read(path: string, maxBytes: number): Uint8Array | undefined
-}
 
 /** The path of an SDK's settings file, the only part of the SDK that a compile of preprocessed source reads. */
 export function sdkSettings(folder: string): string {
@@ -13,7 +10,7 @@ export function sdkSettings(folder: string): string {
 }
 
 /** Identifies the SDK in a local directory; undefined if there is none. */
-export function sdkIn(folder: string, files: Reader): Sdk | undefined {
+export function sdkIn(folder: string, files: Pick<SyncFiles, 'read'>): Sdk | undefined {
   const settings = folder.startsWith('/') ? files.read(sdkSettings(folder), SDK_SETTINGS_MAX_BYTES) : undefined
   return settings && { folder, settings: sha256(settings) }
 }

@@ -25,9 +25,9 @@ export interface RemoteArguments {
 
 /** Builds the command with which a worker compiles the result of `shippableText`. */
 export function remoteArguments(invocation: CompileInvocation): RemoteArguments {
-  const { mode, source, options, extraOutputs } = invocation
+  const { mode, source, language, options, extraOutputs } = invocation
   const output = mode === 'link' ? withSuffix(baseName(source), '.o') : invocation.output
-  const { stages, flags, language } = textForm(invocation)
+  const { stages, flags } = textForm(invocation)
   const read = options.filter(({ stage }) => stages.includes(stage)).flatMap(({ args }) => args)
   return {
     args: [mode === 'assembly' ? '-S' : '-c', ...read, ...flags, '-x', language, source, '-o', output],
@@ -36,25 +36,17 @@ export function remoteArguments(invocation: CompileInvocation): RemoteArguments 
   }
 }
 
-interface TextForm {
-  readonly stages: readonly OptionStage[]
-  readonly flags: readonly string[]
-  readonly language: string
-}
-
 const COMPILE_STAGES: readonly OptionStage[] = ['compile', 'both']
 const WITH_MACROS: readonly OptionStage[] = ['compile', 'both', 'macro']
 
-function textForm(invocation: CompileInvocation): TextForm {
-  const { family, language } = invocation
-  if (hasPreprocessedSource(invocation)) return { stages: COMPILE_STAGES, flags: [], language }
-  if (FAMILIES[family].preprocessed.method === 'rewrite-includes') return { stages: WITH_MACROS, flags: [], language }
-  if (!standsForSource(invocation)) return { stages: COMPILE_STAGES, flags: PREPROCESSED_FLAGS, language }
+/** The stages whose options a worker needs for the text, and the options that it gets in addition. */
+function textForm(invocation: CompileInvocation): { stages: readonly OptionStage[]; flags: readonly string[] } {
+  if (hasPreprocessedSource(invocation)) return { stages: COMPILE_STAGES, flags: [] }
+  if (FAMILIES[invocation.family].preprocessed.method === 'rewrite-includes') return { stages: WITH_MACROS, flags: [] }
+  if (!standsForSource(invocation)) return { stages: COMPILE_STAGES, flags: ['-fpreprocessed', '-fdirectives-only'] }
   // The preprocessed source already contains gcc's implicit include.
-  return { stages: WITH_MACROS, flags: ['-nostdinc'], language }
+  return { stages: WITH_MACROS, flags: ['-nostdinc'] }
 }
-
-const PREPROCESSED_FLAGS = ['-fpreprocessed', '-fdirectives-only'] as const
 
 /** The input and output of an accepted command, or the argument that was rejected. */
 export type CheckedArguments =
@@ -98,10 +90,11 @@ export function checkRemoteArguments(
     }
     const match = matchOption(table, args, at)
     if (match === undefined || match.value?.includes('\0') || !isHarmless(match, family, sdk)) return refused(arg)
-    if (isRole(match, 'output')) {
+    const role = 'role' in match.meaning ? match.meaning.role : undefined
+    if (role === 'output') {
       if (output !== undefined || !isFileName(match.value ?? '')) return refused(arg)
       output = match.value
-    } else if (isRole(match, 'object') || isRole(match, 'assembly')) {
+    } else if (role === 'object' || role === 'assembly') {
       stops += 1
     }
     at += match.argCount
@@ -137,10 +130,6 @@ function isHarmless(
     default:
       return false
   }
-}
-
-function isRole({ meaning }: OptionMatch, role: 'output' | 'object' | 'assembly'): boolean {
-  return 'role' in meaning && meaning.role === role
 }
 
 function refused(argument: string): CheckedArguments {

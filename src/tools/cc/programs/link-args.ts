@@ -5,10 +5,7 @@ import type { ClassifiedOption } from '../calls/invocation.ts'
  * linker or is unknown. Undefined if all are safe.
  */
 export function unsafeLinkOption(options: readonly Pick<ClassifiedOption, 'args' | 'stage'>[]): string | undefined {
-  for (const { args, stage } of options) {
-    if (stage === 'link' && !isHarmless(args)) return args.join(' ')
-  }
-  return undefined
+  return options.find(({ args, stage }) => stage === 'link' && !isHarmless(args))?.args.join(' ')
 }
 
 function isHarmless(args: readonly string[]): boolean {

@@ -10,10 +10,7 @@ import { dependencyOutput } from '../calls/dependency-options.ts'
 import { unsafeLinkOption } from './link-args.ts'
 
 /** A compiler call that a peer of another platform runs in full, including the link. */
-export interface ProgramCall {
-  readonly mode: CommandLine['mode']
-  readonly sources: CommandLine['sources']
-  readonly options: CommandLine['options']
+export interface ProgramCall extends Pick<CommandLine, 'mode' | 'sources' | 'options'> {
   /** Inputs other than sources, such as objects and archives, as given on the command line. */
   readonly inputs: readonly string[]
   /** All files that the call may write. The first is always written. */
@@ -32,16 +29,14 @@ export function familyOf(tool: string): CompilerFamily {
  * worker to validate the untrusted request. Response files in `args` must already be expanded.
  */
 export function readProgramCall(tool: string, family: CompilerFamily, args: readonly string[]): ReadProgramCall {
-  const cxx = isCxxDriver(tool)
-  const commandLine = parseCommandLine(family, args, cxx)
-  if (commandLine.asks)
-    return { mode: commandLine.mode, sources: [], options: commandLine.options, inputs: [], outputs: [] }
+  const commandLine = parseCommandLine(family, args, isCxxDriver(tool))
+  const { asks, mode, sources, options, linkerInputs, namedInputs, precompiled } = commandLine
+  if (asks) return { mode, sources: [], options, inputs: [], outputs: [] }
   const why = refusalReason(commandLine)
   if (why !== undefined) return { refused: why }
   const outputs = outputsOf(family, commandLine)
   if (outputs === undefined || outputs.length > OUTPUTS_MAX)
     return { refused: 'has outputs that cannot all be returned from a peer' }
-  const { mode, sources, options, linkerInputs, namedInputs, precompiled } = commandLine
   return { mode, sources, options, inputs: [...linkerInputs, ...namedInputs, ...precompiled], outputs }
 }
 

@@ -4,7 +4,7 @@ import { INPUT_MAX_BYTES, PROGRAM_FILES_MAX } from '../../../base/limits/limits.
 import { absolutePath } from '../../../base/paths/file-name.ts'
 import type { ProgramFile, ProgramInputs } from '../../../execution/remote/shipment.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
-import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
+import type { CompilerCall } from '../calls/invocation.ts'
 import { isAssembly } from '../calls/source-language.ts'
 import { buildSearchPath } from '../includes/build-search-path.ts'
 import { environmentFolders } from '../includes/default-search-path.ts'
@@ -13,11 +13,8 @@ import { IncludeScanner } from '../includes/include-scanner.ts'
 import { withSymbolIndex } from './archive-index.ts'
 import type { ProgramCall } from './program-call.ts'
 
-export interface ProgramContext {
-  readonly family: CompilerFamily
-  readonly cwd: string
-  readonly env: ReadonlyMap<string, string>
-}
+type ProgramContext = Pick<CompilerCall, 'family' | 'cwd' | 'env'>
+type ProgramFiles = ProgramInputs | { readonly refused: string }
 
 interface Search extends ProgramContext {
   readonly table: PathTable
@@ -29,11 +26,7 @@ interface Search extends ProgramContext {
  * Finds the project files that a call reads. System headers and libraries are skipped, since the peer has its own.
  * `refused` explains to the user why they cannot be determined or sent.
  */
-export function programFiles(
-  table: PathTable,
-  call: ProgramCall,
-  given: ProgramContext,
-): ProgramInputs | { readonly refused: string } {
+export function programFiles(table: PathTable, call: ProgramCall, given: ProgramContext): ProgramFiles {
   const context = { ...given, table, scanner: new IncludeScanner({ files: table }), pass: table.passes.begin() }
   const paths = new Set<string>()
   for (const source of call.sources) {
@@ -95,11 +88,7 @@ function libraries(table: PathTable, { options }: ProgramCall, cwd: string): rea
   })
 }
 
-function readFiles(
-  table: PathTable,
-  paths: readonly string[],
-  cwd: string,
-): ProgramInputs | { readonly refused: string } {
+function readFiles(table: PathTable, paths: readonly string[], cwd: string): ProgramFiles {
   if (paths.length > PROGRAM_FILES_MAX) return { refused: 'reads more files than can be sent' }
   const files: ProgramFile[] = []
   const placed = new Set<string>()

@@ -96,45 +96,33 @@ function unmappedArguments(compileFacts: DirectoryFacts): readonly string[] {
 
 function adviceFor({ cause, directory, detail }: SharingObstacle, compileFacts: DirectoryFacts): Advice | undefined {
   const { family } = compileFacts.invocation
-  const bound = (why: string) => ({ why, remedy: SHARING_ADVICE['same-paths'] })
+  const advice = (why: string, remedy: string = SHARING_ADVICE['same-paths']) => ({ why, remedy })
+  const named = String(detail)
   switch (cause) {
     case 'debug-info':
     case 'file-macro':
       return undefined
-    case 'function-name':
-      return {
-        why: 'this compiler may put paths into the names of functions, in spite of a prefix map',
-        remedy: hasUnmappedFunctionNames(compileFacts)
-          ? SHARING_ADVICE['same-paths']
-          : SHARING_ADVICE['newer-compiler'](family, String(FAMILIES[family].outputs.mapsSince.functionNames)),
-      }
+    case 'function-name': {
+      const since = FAMILIES[family].outputs.mapsSince.functionNames
+      const why = 'this compiler may put paths into the names of functions, in spite of a prefix map'
+      if (hasUnmappedFunctionNames(compileFacts)) return advice(why)
+      return advice(why, SHARING_ADVICE['newer-compiler'](family, String(since)))
+    }
     case 'argument':
-      return {
-        why: `\`${detail}\` contains a directory’s path`,
-        remedy: SHARING_ADVICE['relative-macro'](String(detail)),
-      }
+      return advice(`\`${named}\` contains a directory’s path`, SHARING_ADVICE['relative-macro'](named))
     case 'option':
-      if (!detail?.startsWith('-') || detail === '-S') return bound('only plain objects are shared')
-      return {
-        why: `\`${detail}\` may record paths that cannot be checked`,
-        remedy: SHARING_ADVICE['drop-option'](detail),
-      }
+      if (!named.startsWith('-') || named === '-S') return advice('only plain objects are shared')
+      return advice(`\`${named}\` may record paths that cannot be checked`, SHARING_ADVICE['drop-option'](named))
     case 'variable':
-      return {
-        why: `the variable ${detail} names directories`,
-        remedy: SHARING_ADVICE['unset-variable'](String(detail)),
-      }
+      return advice(`the variable ${named} names directories`, SHARING_ADVICE['unset-variable'](named))
     case 'symlink':
-      return {
-        why: `${detail} is a symbolic link to another directory`,
-        remedy: SHARING_ADVICE['real-path'](String(detail)),
-      }
+      return advice(`${named} is a symbolic link to another directory`, SHARING_ADVICE['real-path'](named))
     case 'precompiled-header':
-      return { why: `${detail} is bound to its directory`, remedy: SHARING_ADVICE['no-precompiled-header'] }
+      return advice(`${named} is bound to its directory`, SHARING_ADVICE['no-precompiled-header'])
     case 'path':
-      return bound(`the result may depend on the spelling or length of ${detail ?? directory ?? compileFacts.cwd}`)
+      return advice(`the result may depend on the spelling or length of ${detail ?? directory ?? compileFacts.cwd}`)
     case 'language':
-      return bound('this language or target records paths that no prefix map covers')
+      return advice('this language or target records paths that no prefix map covers')
   }
 }
 

@@ -122,17 +122,19 @@ function mayBeCreated(
 }
 
 function addMissing(
-  components: ClosureTreesComponents,
+  { files, mayBeShown }: ClosureTreesComponents,
   gathered: GatheredTree,
-  parts: TreeParts,
+  { closure, compiler, pass }: TreeParts,
 ): Pick<ExaminedPaths, 'unlisted' | 'probed'> {
   // There are thousands of candidates in a few dozen directories, and workers need to check only one or two of those.
   const missedFolders = new Map<Readonly<Folder>, MissedFolder>()
   const probed: FileEntry[] = []
-  for (const entry of parts.closure.missing) {
+  for (const entry of closure.missing) {
     let missedFolder = missedFolders.get(entry.folder)
     if (missedFolder === undefined) {
-      missedFolder = missedIn(components, entry.folder, parts)
+      const route = folderRoute(files, entry.folder, pass)
+      const isChecked = mayBeShown(route.end === 'nowhere' ? route.real : inside(route.real, ''), compiler)
+      missedFolder = { route, isChecked, unlisted: [] }
       missedFolders.set(entry.folder, missedFolder)
       gathered.lookInto(missedFolder.route)
     }
@@ -148,14 +150,4 @@ function addMissing(
     if (entries.length > 0) unlisted.push(new AbsentNames(folder, entries.slice()))
   })
   return { unlisted, probed }
-}
-
-function missedIn(
-  { files, mayBeShown }: ClosureTreesComponents,
-  folder: Readonly<Folder>,
-  parts: TreeParts,
-): MissedFolder {
-  const route = folderRoute(files, folder, parts.pass)
-  const { real, end } = route
-  return { route, isChecked: mayBeShown(end === 'nowhere' ? real : inside(real, ''), parts.compiler), unlisted: [] }
 }

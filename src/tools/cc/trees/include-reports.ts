@@ -18,10 +18,7 @@ export interface IncludeReport {
 }
 
 /** The latest report for each command, by the command's digest. */
-export interface IncludeReports {
-  get(command: string): IncludeReport | undefined
-  set(command: string, report: IncludeReport): void
-}
+export type IncludeReports = Pick<StoredIncludeReports, 'get' | 'set'>
 
 /** Covers all of a tree that can change what the preprocessor includes. */
 export function reportDigest(tree: InputTree): string {
@@ -46,7 +43,7 @@ const OF_DIRECTIVES = 'directives '
 const STARTS = ['quote', 'angle', 'next'] as const
 
 /** Keeps reports across restarts. Most projects need none, so the file is created with the first. */
-export class StoredIncludeReports implements IncludeReports {
+export class StoredIncludeReports {
   readonly #log: Logger
   readonly #file: string
   #tables: Tables | undefined

@@ -1,10 +1,9 @@
 import { startRepeating } from '../../../base/async/repeat.ts'
-import type { Clock } from '../../../base/clock.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { replaceFile } from '../../../base/files/replace-file.ts'
 import { SAVE_MEMORY_INTERVAL_MS, SAVED_MEMORY_MAX_BYTES } from '../../../base/limits/limits.ts'
-import type { Logger } from '../../../base/log.ts'
 import { disk } from '../../../inputs/reads.ts'
+import type { ClientHost } from '../../host.ts'
 import { decodeMemory, encodeMemory, NOTHING_SAVED, type SavedMemory } from '../includes/saved-memory.ts'
 import type { TreeMemory } from './tree-builder.ts'
 
@@ -15,11 +14,7 @@ export interface MemoryFile {
   readonly version: string
 }
 
-export interface ScanCacheSaverComponents {
-  readonly clock: Clock
-  readonly log: Logger
-  readonly trees: TreeMemory
-}
+type ScanCacheSaverComponents = Pick<ClientHost, 'clock' | 'log'> & { readonly trees: TreeMemory }
 
 /** Loads the scan cache that an earlier run saved. Empty if the file is missing or corrupt. */
 export function readMemory({ file, version }: MemoryFile): SavedMemory {

@@ -1,10 +1,10 @@
 import { firstGuarded } from '../../../action/shown-paths.ts'
 import { baseName, isDevice, withSuffix } from '../../../base/paths/file-name.ts'
-import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
-import type { CompileInvocation, Tolerance } from '../calls/invocation.ts'
+import type { CompileInvocation, CompilerCall } from '../calls/invocation.ts'
 import { NO_FILES } from '../calls/local-files.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import { parseInvocation } from '../calls/parse-invocation.ts'
+import { argsWithoutLink } from '../calls/reading-options.ts'
 
 export interface TreeArguments {
   /** The arguments for the worker's compiler. Inputs are at the client's paths, so no path needs rewriting. */
@@ -15,12 +15,11 @@ export interface TreeArguments {
 
 /** The arguments and outputs with which a worker compiles an input tree. */
 export function treeArguments(invocation: CompileInvocation): TreeArguments {
-  const { mode, args, source, language, options } = invocation
+  const { mode, args, source, language } = invocation
   if (mode !== 'link') return { args, outputs: outputsOf(invocation) }
   // The link runs locally, so the worker only compiles the object for it.
   const object = withSuffix(baseName(source), LINKED_SUFFIX)
-  const read = options.filter(({ stage }) => stage !== 'link').flatMap(({ args }) => args)
-  return { args: ['-c', ...read, '-x', language, source, '-o', object], outputs: [object] }
+  return { args: ['-c', ...argsWithoutLink(invocation), '-x', language, source, '-o', object], outputs: [object] }
 }
 
 /** A suffix that no build uses. With plain `.o`, the cache could give another call's object. */
@@ -32,28 +31,17 @@ export function localOnlyArguments(invocation: CompileInvocation): TreeArguments
 }
 
 /** An untrusted command line as a worker receives it, invoked as `tool` in `cwd`. */
-export interface UntrustedCall {
-  readonly family: CompilerFamily
-  readonly tool: string
-  readonly args: readonly string[]
-  readonly cwd: string
+export interface UntrustedCall extends Omit<CompilerCall, 'env' | 'toolchain'> {
   /** The files that the client asks for. */
   readonly outputs?: readonly string[]
-  readonly tolerance?: Tolerance | undefined
 }
 
 /**
  * Validates a command line on the worker with the same allowlist that clients use. Returns the outputs if it is a
  * distributable compile, dependency list or module scan, and otherwise undefined. All paths refer to the sandbox.
  */
-export function checkedTreeOutputs({
-  family,
-  tool,
-  args,
-  cwd,
-  outputs = [],
-  tolerance,
-}: UntrustedCall): readonly string[] | undefined {
+export function checkedTreeOutputs(call: UntrustedCall): readonly string[] | undefined {
+  const { family, tool, args, cwd, outputs = [], tolerance } = call
   if (args.some((arg) => arg.includes('\0') || arg.startsWith('@'))) return undefined
   if (firstGuarded(cwd, ['.', ...outputs]) !== undefined) return undefined
   const invocation = parseInvocation({ family, tool, args, cwd, env: new Map(), tolerance }, NO_FILES)

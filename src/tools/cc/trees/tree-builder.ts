@@ -28,8 +28,7 @@ import type { ClosureTreesComponents, TreeParts } from './closure-tree.ts'
 import type { Frontend } from './frontend.ts'
 import { type IncludeReports, reportDigest } from './include-reports.ts'
 import { AS_LAST_SEEN, RememberedTrees } from './remembered-trees.ts'
-import { type Asked, type Found, NOTHING_LINKED, TreeFinder } from './tree-finder.ts'
-import { type TreeQuery, treeQuery } from './tree-query.ts'
+import { type Asked, type Found, NOTHING_LINKED, TreeFinder, type TreeQuery, treeQuery } from './tree-finder.ts'
 
 export interface TreeBuilderComponents extends ScanThreads {
   readonly table: PathTable
@@ -56,16 +55,12 @@ export interface Look {
 }
 
 /** The context of a compile, apart from its command line. */
-export interface TreeContext {
+export interface TreeContext extends Pick<TreeParts, 'cwd' | 'outputs' | 'expectsFolders'> {
   readonly toolchain: Pick<Toolchain, 'id' | 'family'> & Partial<Pick<Toolchain, 'target' | 'driver'>>
   /** The path by which the compiler was invoked. clang derives its own directories from it, or from `calledAs`. */
   readonly compiler: string
   readonly calledAs?: string | undefined
-  readonly cwd: string
   readonly env: ReadonlyMap<string, string>
-  /** The output paths as given on the command line. */
-  readonly outputs: readonly string[]
-  readonly expectsFolders?: TreeParts['expectsFolders']
   /** Set if it reads the source in place of a compiler. */
   readonly frontend?: Frontend | undefined
   /** Called with the path of a header that is unreadable or not a regular file. */
@@ -103,8 +98,8 @@ export interface TreeMemory {
 export function createTreeBuilder({ saved, ...components }: TreeBuilderComponents): TreeBuilder & TreeMemory {
   let trees = new RememberingTreeBuilder(components, saved)
   return {
-    learned: () => trees.learned(),
-    memory: () => trees.memory(),
+    learned: () => components.table.reads,
+    memory: () => ({ files: components.table.saved(DIRECTIVES) }),
     // A build in progress keeps using the cache that it started with, even after `forget`.
     build: (invocation, context) => trees.build(invocation, context),
     searchPathOf: (invocation, context) => trees.searchPathOf(invocation, context),
@@ -126,11 +121,10 @@ interface TreeSearch {
 
 const NOTHING_ASKED: Asked = { precompiled: [], linked: NOTHING_LINKED, reportedIncludes: undefined }
 
-class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> {
-  readonly #components: TreeBuilderComponents
+class RememberingTreeBuilder implements TreeBuilder {
+  readonly #components: TreeBuilderComponents & { readonly files: PathTable; readonly queries: Queries }
   readonly #view: PathTable
   readonly #searchPaths: SearchPaths
-  readonly #queries: Queries
   readonly #reportedIncludes: ReportedIncludes
   readonly #links: LinkClosures
   readonly #finder: TreeFinder
@@ -139,24 +133,15 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
 
   constructor(components: TreeBuilderComponents, saved = NOTHING_SAVED) {
     const parts = { ...components, files: components.table, queries: components.queries ?? new Queries(components) }
-    this.#components = components
+    this.#components = parts
     this.#view = components.table
     this.#view.restore(DIRECTIVES, saved.files)
     this.#searchPaths = new SearchPaths(parts)
-    this.#queries = parts.queries
     this.#precompiledSources = new PrecompiledSources(parts)
     this.#reportedIncludes = new ReportedIncludes(parts)
     this.#links = new LinkClosures(parts)
     this.#finder = new TreeFinder({ ...parts, precompiledSources: this.#precompiledSources })
     this.#remembered = new RememberedTrees(parts)
-  }
-
-  learned(): number {
-    return this.#view.reads
-  }
-
-  memory(): StateToSave {
-    return { files: this.#view.saved(DIRECTIVES) }
   }
 
   searchPathOf(
@@ -307,7 +292,7 @@ class RememberingTreeBuilder implements TreeBuilder, Omit<TreeMemory, 'forget'> 
 
   #precompiledInputs({ precompiled, language }: CompileInvocation, { compiler, cwd }: TreeContext, pass: number) {
     const query = { names: precompiled, compiler, language, cwd, pass }
-    return precompiled.length === 0 ? [] : precompiledInputs({ files: this.#view, queries: this.#queries }, query)
+    return precompiled.length === 0 ? [] : precompiledInputs(this.#components, query)
   }
 
   #linked(invocation: CompileInvocation, { toolchain, compiler, cwd, env }: TreeContext, pass: number) {

@@ -3,6 +3,8 @@ import { absolutePath } from '../../../base/paths/file-name.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { fileRoute } from '../../../inputs/routes.ts'
+import { mayTargetMsvc } from '../../../toolchain/targets.ts'
+import type { CompileInvocation } from '../calls/invocation.ts'
 import { isAssembly, LANGUAGES } from '../calls/source-language.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ScanThreads } from '../includes/closure-walk.ts'
@@ -11,17 +13,60 @@ import { IncludeScanner } from '../includes/include-scanner.ts'
 import { moduleInputs, STANDARD_HEADER_UNIT } from '../includes/module-inputs.ts'
 import { NamedPipes } from '../includes/named-pipes.ts'
 import type { PrecompiledSources } from '../includes/precompiled-sources.ts'
+import type { SearchPathAnswer } from '../includes/search-paths.ts'
 import type { LinkClosure } from '../links/link-closure.ts'
-import { type FitTree, type Unfit, unfit } from './built-tree.ts'
+import { type FitTree, treeAccessors, type Unfit, unfit, usesOf } from './built-tree.ts'
+import type { TreeParts } from './closure-tree.ts'
 import { type ClosureTreesComponents, closureTree, type ExaminedPaths, ungrouped } from './closure-tree.ts'
+import type { Frontend } from './frontend.ts'
 import { pathsAbove } from './frontend.ts'
 import { differsInCase, hardLinksAmong, withSymlinks } from './hard-links.ts'
 import { versionsOf } from './remembered-trees.ts'
-import { treeAccessors, usesOf } from './tree-accessors.ts'
-import type { TreeQuery } from './tree-query.ts'
 
 export interface TreeFinderComponents extends ClosureTreesComponents, ScanThreads {
   readonly precompiledSources: PrecompiledSources
+}
+
+interface CompileContext extends Pick<TreeParts, 'compiler' | 'cwd' | 'outputs' | 'expectsFolders'> {
+  readonly toolchain: { readonly target?: string }
+  readonly frontend?: Frontend | undefined
+}
+
+/** All that `TreeFinder` learns of a call, as plain data. Calls that differ only in other options have the same tree. */
+export type TreeQuery = ReturnType<typeof treeQuery>
+
+export function treeQuery(
+  { family, mode, source, language, extraInputs, specs, modules, args }: CompileInvocation,
+  { toolchain, compiler, cwd, outputs, expectsFolders, frontend }: CompileContext,
+  { searchPath, options, looked, implicitInputs, decision }: SearchPathAnswer,
+) {
+  return {
+    family,
+    mode,
+    source,
+    language,
+    modules,
+    compiler,
+    cwd,
+    outputs,
+    expectsFolders,
+    searchPath,
+    looked,
+    decision,
+    defines: options.defines,
+    skipsAssertions: options.defines.some((define) => /^NDEBUG\b/.test(define)) && !undefinesNdebug(args),
+    forcedIncludes: options.forcedIncludes,
+    sysroot: options.sysroot,
+    extraInputs: [...extraInputs, ...implicitInputs, ...(specs?.paths ?? [])],
+    configName: frontend?.configName,
+    searchesIncluders: mayTargetMsvc(toolchain.target ?? '', args),
+    warnsOfPrecompiled: args.some((arg) => arg.endsWith('invalid-pch')),
+    showsRealPaths: frontend !== undefined || args.includes('-fdiagnostics-absolute-paths'),
+  }
+}
+
+function undefinesNdebug(args: readonly string[]): boolean {
+  return args.some((arg, at) => arg.includes('NDEBUG') && (arg.includes('-U') || args[at - 1] === '-U'))
 }
 
 /** Derives a compile's tree from the files and from what its compiler and linker have answered. It runs no program. */
@@ -39,7 +84,7 @@ export class TreeFinder {
   }
 
   find(query: TreeQuery, { precompiled, linked, reportedIncludes, onBlocked }: Asked, since: number): Found {
-    const { family, mode, source, language, modules, compiler, cwd, outputs } = query
+    const { family, mode, source, language, modules, cwd, outputs } = query
     const { searchPath, looked, defines, configName, decision } = query
     // A later check may have seen a change. What was derived before that must not be remembered with the new state.
     const pass = Math.max(since, this.#view.changedIn)
@@ -97,17 +142,7 @@ export class TreeFinder {
     const { warnsOfMissingSysroot, identifiesFilesByInode } = FAMILIES[family].includes
     const sysroot = warnsOfMissingSysroot ? query.sysroot : undefined
     const gcc = decision?.gcc?.installation
-    const found = closureTree(this.#components, {
-      closure: all,
-      compiler,
-      cwd,
-      searchPath,
-      outputs,
-      expectsFolders: query.expectsFolders,
-      sysroot,
-      gcc,
-      pass,
-    })
+    const found = closureTree(this.#components, { ...query, closure: all, sysroot, gcc, pass })
     if (found === undefined) return { built: unfit('unreadable') }
     const { files, unlisted, probed, folders } = found.examined
     const hardLinks = identifiesFilesByInode ? hardLinksAmong(this.#view, files, realPath) : []

@@ -13,11 +13,8 @@ export interface TreesOnWindowsComponents extends Omit<TreeBuilderComponents, 'm
  * The tree builder for Windows. The scanner expects a single root, so drives are mapped below one: `/C:/code/x.c`.
  * These trees are used only for cache lookups and are never sent to a worker.
  */
-export function treesOnWindows({
-  processes,
-  drives = '',
-  ...rest
-}: TreesOnWindowsComponents): TreeBuilder & TreeMemory {
+export function treesOnWindows(components: TreesOnWindowsComponents): TreeBuilder & TreeMemory {
+  const { processes, drives = '', ...rest } = components
   const trees = createTreeBuilder({ ...rest, processes: processesAmongDrives(processes), mayBeShown: () => false })
   return {
     ...trees,

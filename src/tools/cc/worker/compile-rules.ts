@@ -126,25 +126,15 @@ async function compile(
   // Debug information names the working directory as PWD does, which may lead through symbolic links.
   const env = [`PATH=${programFolders(toolchain).join(delimiter)}`, `PWD=${cwd}`, ...formatted.env]
   if (checksTime) env.push(...timeCheckVariables({ family, target: toolchain.target }))
-  const run = (args: readonly string[]) =>
-    runner.run(
-      {
-        ...placed,
-        ...(calledAs && { calledAs }),
-        ...(isObserved(request) && { isObserved: true }),
-        args,
-        cwd,
-        env,
-        outputs,
-      },
-      signal,
-    )
+  const how = { ...(calledAs && { calledAs }), ...(isObserved(request) && { isObserved: true }) }
+  const run = (args: readonly string[]) => runner.run({ ...placed, ...how, args, cwd, env, outputs }, signal)
   const args = [...equivalenceArgs, ...(checksTime ? [TIME_WARNING] : []), ...formatted.args]
   const piped = isObserved(request) ? args : pipedStages(family, args)
   let result: RunResult
   try {
     result = await run(piped)
-    if (piped !== args && mentionsPipe(result.stderr)) result = await run(args)
+    // Without `-pipe`, the assembler's diagnostics would have named a file.
+    if (piped !== args && asBuffer(result.stderr).includes(PIPE_NAME)) result = await run(args)
     if (unrecorded !== format && result.stderr.length > 0 && result.exitCode === 0) {
       // The format that was asked for would be recorded in the object, so it is used for the diagnostics alone.
       result = { ...result, stderr: (await run([...equivalenceArgs, ...asked(request, format).args])).stderr }
@@ -165,11 +155,6 @@ async function compile(
 function pipedStages(family: CompilerFamily, args: readonly string[]): readonly string[] {
   const assembles = FAMILIES[family].driver.runsAssembler && !args.includes('-S')
   return assembles && !args.includes('-pipe') && !writesListing(args) ? ['-pipe', ...args] : args
-}
-
-/** Whether an assembler diagnostic names the pipe, where it would have named a file without `-pipe`. */
-function mentionsPipe(stderr: Uint8Array): boolean {
-  return asBuffer(stderr).includes(PIPE_NAME)
 }
 
 /** The assembler's name for a pipe (messages.c in binutils). */

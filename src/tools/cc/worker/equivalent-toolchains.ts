@@ -1,26 +1,23 @@
-import type { Clock } from '../../../base/clock.ts'
 import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { EQUIVALENCE_RETRY_MS, EQUIVALENT_TOOLCHAINS_MAX } from '../../../base/limits/limits.ts'
-import type { Logger } from '../../../base/log.ts'
 import type { AnnouncedToolchain, Announcement } from '../../../protocols/announcement.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
 import type { KnownPeer, PeerTableListener } from '../../../scheduler/peers/peer-table.ts'
 import type { AnyToolchain, Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
+import type { WorkerHost } from '../../host.ts'
 import type { BehaviourComponents } from '../equivalence/behaviour.ts'
 import { equivalenceArgsFor, versionLine } from '../equivalence/equivalence.ts'
 import type { ToolchainDescriptions } from '../equivalence/toolchain-descriptions.ts'
 
-export interface EquivalentToolchainsComponents extends BehaviourComponents {
-  readonly clock: Clock
-  readonly log: Logger
+export interface EquivalentToolchainsComponents
+  extends BehaviourComponents,
+    Pick<WorkerHost, 'clock' | 'log' | 'changed'> {
   readonly peers: { schedulable(): readonly KnownPeer[]; subscribe(listener: PeerTableListener): () => void }
   readonly descriptions: Pick<ToolchainDescriptions, 'ask' | 'of'>
   readonly toolchains: { all(): readonly Toolchain[]; byId(id: ToolchainId): Promise<AnyToolchain | undefined> }
   /** This machine's platform, as announced. */
   readonly machine: Pick<Announcement, 'arch' | 'os'>
-  /** Called when there are more compilers to announce. */
-  readonly changed: () => void
 }
 
 /** Peers announce themselves every second, but their compilers seldom change. */

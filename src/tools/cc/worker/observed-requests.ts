@@ -25,12 +25,8 @@ export function observedRequests(queries: Queries, run: WorkerRules['run']): Wor
 
     const args = [...baselineArgs(invocation), '-o', BASELINE_OUTPUT]
     const parse = async () => {
-      const empty = await run(
-        { ...request, args, env: [], outputs: [OBSERVER_LOG], format: undefined },
-        runnable,
-        placed,
-        signal,
-      )
+      const ofEmpty = { ...request, args, env: [], outputs: [OBSERVER_LOG], format: undefined }
+      const empty = await run(ofEmpty, runnable, placed, signal)
       const usual = baselineAccesses(logOf(empty, cwd).accesses, [`${cwd}/.`])
       // Which directories of headers are missing depends on the tree, so the client has to check those.
       return usual.filter(({ found, path }) => found !== 'nothing' || !/\/include(?:\/|$)/.test(path))

@@ -4,22 +4,16 @@ import { messageOf } from '../../../base/errors.ts'
 import type { Logger } from '../../../base/log.ts'
 import { compilerFamily, isCxxDriver } from '../../../toolchain/compiler-names.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
-import type { Queries } from '../../../toolchain/queries.ts'
 import { makesFor, type Target } from '../../../toolchain/targets.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
-
-export interface ProgramCompilersComponents {
-  readonly queries: Queries
-  readonly log: Logger
-  readonly toolchains: { all(): readonly Toolchain[] }
-}
+import type { WorkerHost } from '../../host.ts'
 
 /**
  * Chooses the compiler that builds programs for a target. It must first have linked a test program, which needs its
  * target's C library. `tool` is the name that the client called, which selects the language and the family.
  */
 export async function programCompiler(
-  { log, queries, toolchains }: ProgramCompilersComponents,
+  { log, queries, toolchains }: Pick<WorkerHost, 'log' | 'queries' | 'toolchains'>,
   target: Target,
   tool: string,
   runner: Pick<CompilerRunner, 'run'>,
@@ -45,22 +39,16 @@ async function canLink(log: Logger, toolchain: Toolchain, runner: Pick<CompilerR
   const path = cxx ? 'hello.cc' : 'hello.c'
   const env = [`PATH=${programFolders(toolchain).join(delimiter)}`, 'LC_ALL=C']
   const files = [{ path, bytes: Buffer.from(cxx ? HELLO_CXX : HELLO) }]
-  const request = {
-    compiler: driver,
-    args: [path, '-o', PROGRAM],
-    cwd: '/hybridgrid',
-    env,
-    files,
-    outputs: [PROGRAM],
-  }
+  const request = { compiler: driver, args: [path, '-o', PROGRAM], cwd: '/hybridgrid', env, files, outputs: [PROGRAM] }
+  let why: string | undefined
   try {
     const { exitCode, stderr, outputs } = await runner.run(request, new AbortController().signal)
     if (exitCode === 0 && outputs.length === 1) return true
-    const [why = ''] = Buffer.from(stderr).toString().trim().split('\n')
-    log.info('a compiler makes no whole programs', { compiler: driver, why })
+    why = Buffer.from(stderr).toString().trim().split('\n')[0]
   } catch (error) {
-    log.info('a compiler makes no whole programs', { compiler: driver, why: messageOf(error) })
+    why = messageOf(error)
   }
+  log.info('a compiler makes no whole programs', { compiler: driver, why })
   return false
 }
 

@@ -1,6 +1,5 @@
 import { delimiter } from 'node:path'
 import type { CompilerRunner } from '../../../action/runner.ts'
-import type { ByteBudget } from '../../../base/async/byte-budget.ts'
 import { asBlobDigest } from '../../../cache/digest.ts'
 import type { BlobStore } from '../../../cache/store/blob-store.ts'
 import { decompress } from '../../../protocols/compression.ts'
@@ -12,18 +11,17 @@ import { readTarget, type Target } from '../../../toolchain/targets.ts'
 import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { askForContents, split } from '../../../worker/tree-intake.ts'
 import { type RequestHandler, refused, type WorkRequest } from '../../../worker/worker-tool.ts'
+import type { WorkerHost } from '../../host.ts'
 import { isShippedVariable } from '../calls/environment.ts'
 import { readProgramCall } from '../programs/program-call.ts'
 
-export interface ProgramRequestsComponents {
+export interface ProgramRequestsComponents extends Pick<WorkerHost, 'inputs'> {
   /** Its sandbox shows this machine's own headers. Made when the first program is asked for. */
   readonly runner: () => Promise<Pick<CompilerRunner, 'run'>>
   readonly compilers: {
     find(target: Target, tool: string, runner: Pick<CompilerRunner, 'run'>): Promise<Toolchain | undefined>
   }
   readonly blobs: Pick<BlobStore, 'read' | 'write'>
-  /** Memory for the inputs of jobs that wait or run. */
-  readonly inputs: ByteBudget
 }
 
 /** The worker's half of `--target`: compiles and links with this machine's compiler and libraries. Spec: docs/protocols/program.md */
@@ -39,19 +37,14 @@ export function programRequests(components: ProgramRequestsComponents): RequestH
       if (!isAllowed(request, toolchain)) return 'arguments-refused'
       const env = [`PATH=${programFolders(toolchain).join(delimiter)}`, `PWD=${cwd}`, ...request.env]
       return async (receiving) => {
-        const { contents, release } = await (request.sentBytes === 0 ? byDigest : inline)(
-          components,
-          session,
-          request,
-          receiving,
-        )
+        const { contents, release } = await (request.sentBytes === 0
+          ? byDigest(components, session, request, receiving)
+          : inline(session, request, receiving))
+        const command = { compiler: toolchain.driver, args, cwd, env, folders, outputs, mayRecordPaths: true }
         const run = async (signal: AbortSignal) => {
           const all = await contents()
           const files = request.files.map(({ path }, at) => ({ path, bytes: all[at] ?? new Uint8Array() }))
-          return runner.run(
-            { compiler: toolchain.driver, args, cwd, env, files, folders, outputs, mayRecordPaths: true },
-            signal,
-          )
+          return runner.run({ ...command, files }, signal)
         }
         return { run, ...(release && { release }) }
       }
@@ -78,14 +71,9 @@ interface ReceivedFiles {
 }
 
 /** All files follow the request. They are unpacked only when there is a slot. */
-async function inline(
-  _: ProgramRequestsComponents,
-  session: MeshSession,
-  { files, sentBytes }: ProgramRequest,
-  signal: AbortSignal,
-): Promise<ReceivedFiles> {
-  const packed = await receiveBytes(session, sentBytes, signal)
-  return { contents: async () => split(await decompress(packed, totalBytes(files)), files) }
+async function inline(session: MeshSession, request: ProgramRequest, signal: AbortSignal): Promise<ReceivedFiles> {
+  const packed = await receiveBytes(session, request.sentBytes, signal)
+  return { contents: async () => split(await decompress(packed, totalBytes(request.files)), request.files) }
 }
 
 /** The client sends only the files that this node's store lacks. */

@@ -78,16 +78,10 @@ function throughLink(installed: PlacedToolchain, compiler: string, args: readonl
       get view() {
         return runner.view
       },
-      run: (request, signal) =>
-        runner.run(
-          {
-            ...request,
-            compiler: toolchain.driver,
-            calledAs: request.calledAs ?? compiler,
-            args: [...args, ...request.args],
-          },
-          signal,
-        ),
+      run(request, signal) {
+        const started = { compiler: toolchain.driver, calledAs: request.calledAs ?? compiler }
+        return runner.run({ ...request, ...started, args: [...args, ...request.args] }, signal)
+      },
     },
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { suite, test } from 'node:test'
 import { plainArguments } from '../../../../../src/sandbox/plain-arguments.ts'
-import { withDeploymentTarget } from '../../../../../src/tools/cc/calls/deployment-target.ts'
+import { withDeploymentTarget } from '../../../../../src/tools/cc/calls/call-target.ts'
 import { NO_FILES } from '../../../../../src/tools/cc/calls/local-files.ts'
 import { parseInvocation } from '../../../../../src/tools/cc/calls/parse-invocation.ts'
 import { preprocessArgs, workerCommand } from '../../../../../src/tools/cc/compatible/commands.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { runInGroup } from '../../../../../src/tools/cc/plans/grouped-preprocessor.ts'
+import { runInGroup } from '../../../../../src/tools/cc/plans/local-preprocessor.ts'
 
 const BEGAN = 1_000_000
 const textOf = (body: string) => Buffer.from(`# 1 "a.c"\n${body}\n`)
@@ -16,9 +16,9 @@ async function rejections(changes: object, ctimeMs = 0) {
     },
   }
   const call = { hello: { cwd: '/ws' }, began: { wallTime: BEGAN }, guess: { asked: Promise.resolve() } }
-  const init = { invocation: { source: 'a.c' }, argsFor: () => ['a.c'], toolchain: { family: 'clang' } }
+  const init = { call, invocation: { source: 'a.c' }, argsFor: () => ['a.c'], toolchain: { family: 'clang' } }
   const single = { child: { exitCode: 0, stdout: textOf('int a;'), stderr: Buffer.of(), ...changes } }
-  const used = await runInGroup(components as never, call as never, init as never, async () => single as never)
+  const used = await runInGroup(components as never, init as never, async () => single as never)
   assert.equal(used, single, 'a sample gets the result of its single run')
   return reasons
 }
