@@ -13,6 +13,8 @@ interface OptionNames {
   readonly next?: string
 }
 
+export type ValuePosition = keyof OptionNames
+
 /** Options that the command-line parser handles itself. All others are only described by the tables. */
 export type OptionRole =
   | 'object' // -c
@@ -71,7 +73,7 @@ export interface OptionMatch {
 
 interface Entry {
   readonly name: string
-  readonly value: keyof OptionNames
+  readonly value: ValuePosition
   readonly meaning: OptionMeaning
 }
 
