@@ -54,7 +54,7 @@ const NATIVE: readonly NativeProgram[] = [
     name: 'sandbox',
     kind: 'program',
     sources: (platform) => {
-      if (platform === 'linux') return ['src/sandbox/*.c', 'src/observer/{tracer,system-calls}.c']
+      if (platform === 'linux') return ['src/sandbox/*.c', 'src/observer/system-calls.c']
       if (platform !== 'win32') return ['src/sandbox/elsewhere/*.c']
       const parts = ['command-line', 'programs', 'wide'].map((name) => `${ON_WINDOWS}/${name}.c`)
       return ['src/sandbox/windows/*.c', ...parts, 'src/launcher/{fatal,printable,text}.c']
@@ -100,7 +100,7 @@ const NATIVE: readonly NativeProgram[] = [
   {
     name: 'observe',
     kind: 'program',
-    sources: (platform) => (platform === 'linux' ? ['src/observer/{observe,supervisor,tracer,system-calls}.c'] : []),
+    sources: (platform) => (platform === 'linux' ? ['src/observer/{observe,supervisor,system-calls}.c'] : []),
     without: 'unknown options, Rust programs and crates that load macros are then not cached',
   },
   {

@@ -13,7 +13,6 @@
 #include "import-traps.h"
 #include "supervisor.h"
 #include "system-calls.h"
-#include "tracer.h"
 
 /*
  * A macro with trapped imports may start any program, such as a debugger or sudo, which must not be traced. A filter

@@ -6,13 +6,11 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <search.h>
 #include <signal.h>
 #include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -21,20 +19,14 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <sys/wait.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
 #include "import-traps.h"
 
-#ifdef __x86_64__
-#define ARCH AUDIT_ARCH_X86_64
-#else
-#define ARCH AUDIT_ARCH_AARCH64
-#endif
 /* Older headers lack these. */
-enum { CLONE3 = 435, OPENAT2 = 437, FACCESSAT2 = 439, GET_SYSCALL_INFO = 0x420e, SYSCALL_INFO_EXIT = 2 };
-/* TCGETS2, which `isatty` uses since glibc 2.42. */
-#define GET_TERMINAL 0x802c542aU
+enum { CLONE3 = 435, OPENAT2 = 437, FACCESSAT2 = 439 };
 
 /* clang-format off */
 /* Memory, threads, signal handlers, and files that are open already. */
@@ -81,7 +73,7 @@ static const struct { int number; char kind; int path; bool at; } WITH_PATH[] = 
 bool filter_calls(void) {
   struct sock_filter code[COUNT(HARMLESS) + 5], *next = code;
   *next++ = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, arch));
-  *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCH, 0, COUNT(HARMLESS) + 1);
+  *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, OWN_ARCHITECTURE, 0, COUNT(HARMLESS) + 1);
   *next++ = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr));
   for (size_t i = 0; i < COUNT(HARMLESS); i++)
     *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)HARMLESS[i], (uint8_t)(COUNT(HARMLESS) - i), 0);
@@ -93,21 +85,12 @@ bool filter_calls(void) {
          syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &program) == 0;
 }
 
-/* The start of `struct ptrace_syscall_info`, which the C libraries name differently. */
-struct call {
-  uint8_t operation;
-  uint32_t arch;
-  uint64_t instruction, stack, number, args[6];
-};
-
 /* Set when something could not be recorded. The log then gets no end. */
 static bool is_incomplete;
 /* rustc writes its dependency file once all macros have been expanded. */
 static bool is_expanded;
 /* Whether the current call starts a program that would not get its privileges while it is traced. */
 static bool needs_privileges;
-
-bool is_of_macro(pid_t program, pid_t process) { return !is_expanded && process != program; }
 
 static bool is_privileged(const char *path) {
   struct stat file;
@@ -177,7 +160,7 @@ static bool record_path(FILE *log, pid_t thread, char kind, int folder, uint64_t
   return true;
 }
 
-static bool record_paths(FILE *log, pid_t thread, const struct call *call) {
+static bool record_paths(FILE *log, pid_t thread, const struct stop *call) {
   bool has_path = false;
   for (size_t i = 0; i < COUNT(WITH_PATH); i++) {
     if ((uint64_t)WITH_PATH[i].number != call->number) continue;
@@ -189,14 +172,14 @@ static bool record_paths(FILE *log, pid_t thread, const struct call *call) {
   return has_path;
 }
 
-static bool is_among(const struct call *call, const int *numbers, size_t count) {
+static bool is_among(const struct stop *call, const int *numbers, size_t count) {
   for (size_t i = 0; i < count; i++) {
     if ((uint64_t)numbers[i] == call->number) return true;
   }
   return false;
 }
 
-static bool is_harmless(const struct call *call) {
+static bool is_harmless(const struct stop *call) {
   if (is_among(call, HARMLESS, COUNT(HARMLESS))) return true;
   uint32_t request = (uint32_t)call->args[1];
   if (call->number == SYS_ioctl) return request == TCGETS || request == GET_TERMINAL || request == TIOCGWINSZ;
@@ -210,13 +193,14 @@ static bool names_working_directory(pid_t thread, uint64_t address) {
   return read_string(thread, address, name) && realpath(name, real) && getcwd(own, sizeof own) && strcmp(real, own) == 0;
 }
 
-bool record_call(FILE *log, pid_t program, pid_t thread) {
-  struct call call = {0};
+/* Logs the call at which `thread` has stopped, unless it is harmless. Returns whether it starts a privileged program. */
+static bool record_call(FILE *log, pid_t program, pid_t thread) {
+  struct stop call = {0};
   char number[24];
   /* A thread that has been killed meanwhile does not make its call. */
   if (syscall(SYS_ptrace, GET_SYSCALL_INFO, thread, sizeof call, &call) < 0 && errno == ESRCH) return false;
-  if (call.arch != ARCH) is_incomplete = true;
-  if (call.arch != ARCH || call.operation == SYSCALL_INFO_EXIT || is_harmless(&call)) return false;
+  if (call.architecture != OWN_ARCHITECTURE) is_incomplete = true;
+  if (call.architecture != OWN_ARCHITECTURE || call.operation == AFTER_CALL || is_harmless(&call)) return false;
   bool changes_directory = call.number == SYS_chdir && !names_working_directory(thread, call.args[0]);
   if (changes_directory || call.number == SYS_fchdir || call.number == OPENAT2) is_incomplete = true;
   needs_privileges = false;
@@ -237,7 +221,8 @@ bool record_call(FILE *log, pid_t program, pid_t thread) {
 /* Unlike `process_vm_readv`, this works wherever tracing does. */
 static uintptr_t peek(pid_t thread, uintptr_t address) { return (uintptr_t)ptrace(PTRACE_PEEKDATA, thread, (void *)address, NULL); }
 
-bool record_import(FILE *log, pid_t thread) {
+/* If `thread` has faulted at the trap for an import (import-traps.h), logs that, repairs the thread and returns true. */
+static bool record_import(FILE *log, pid_t thread) {
   siginfo_t fault;
   if (ptrace(PTRACE_GETSIGINFO, thread, NULL, &fault) < 0 || fault.si_code != SEGV_ACCERR) return false;
   uintptr_t address = (uintptr_t)fault.si_addr, trap = address + TRAP_AREA_BYTES;
@@ -259,10 +244,37 @@ bool record_import(FILE *log, pid_t thread) {
   }
   return is_repaired && ptrace(PTRACE_SETREGSET, thread, (void *)NT_PRSTATUS, &set) == 0;
 }
+
+bool attach_to(pid_t program) {
+  const long options = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK |
+                       PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
+  return ptrace(PTRACE_SEIZE, program, NULL, (void *)options) == 0;
+}
+
+int follow(pid_t program, FILE *log, bool is_filtered) {
+  int ended = 0;
+  for (;;) {
+    int status;
+    pid_t thread = waitpid(-1, &status, __WALL);
+    if (thread < 0 && errno != EINTR) return ended;
+    if (thread == program) ended = status;
+    if (thread < 0 || !WIFSTOPPED(status)) continue;
+    int event = status >> 16, signal = WSTOPSIG(status);
+    bool is_call = event == PTRACE_EVENT_SECCOMP || signal == (SIGTRAP | 0x80);
+    /* If `exec` fails, the macro's code goes on and needs the tracer for its traps. So it is released late if possible. */
+    bool starts_program = is_call ? record_call(log, program, thread) : event == PTRACE_EVENT_EXEC;
+    bool is_of_macro = !is_expanded && thread != program;
+    bool is_released = starts_program && !is_filtered && is_of_macro;
+    bool is_suspended = event == PTRACE_EVENT_STOP && signal != SIGTRAP;
+    if (is_call || event != 0 || (signal == SIGSEGV && record_import(log, thread))) signal = 0;
+    if (is_released) ptrace(PTRACE_DETACH, thread, NULL, NULL);
+    else if (is_suspended) ptrace(PTRACE_LISTEN, thread, NULL, NULL);
+    else ptrace(is_filtered ? PTRACE_CONT : PTRACE_SYSCALL, thread, NULL, (void *)(long)signal);
+  }
+}
 #else
 bool filter_calls(void) { return false; }
 void omit_repeated_records(void) {}
-bool is_of_macro(pid_t program, pid_t process) { return (void)program, (void)process, false; }
-bool record_call(FILE *log, pid_t program, pid_t thread) { return (void)log, (void)program, (void)thread, false; }
-bool record_import(FILE *log, pid_t thread) { return (void)log, (void)thread, false; }
+bool attach_to(pid_t program) { return (void)program, false; }
+int follow(pid_t program, FILE *log, bool is_filtered) { return (void)program, (void)log, (void)is_filtered, 0; }
 #endif

@@ -1,16 +1,38 @@
-/* Which system calls are observed, and how they are recorded. */
+/* Traces a program, and logs the system calls that matter. Both `observe` and the sandbox use it. */
 #ifndef HG_SYSTEM_CALLS_H
 #define HG_SYSTEM_CALLS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <sys/types.h>
 
-#if defined(__LP64__) && (defined(__x86_64__) || defined(__aarch64__))
-#define CAN_OBSERVE 1
+/* The AUDIT_ARCH_ value of the calls that can be observed, or 0 if none can. */
+#if defined(__LP64__) && defined(__x86_64__)
+#define OWN_ARCHITECTURE 0xc000003eU
+#elif defined(__LP64__) && defined(__aarch64__)
+#define OWN_ARCHITECTURE 0xc00000b7U
 #else
-#define CAN_OBSERVE 0
+#define OWN_ARCHITECTURE 0
 #endif
+#define CAN_OBSERVE (OWN_ARCHITECTURE != 0)
+
+/* `struct ptrace_syscall_info`, which the C libraries name differently. */
+struct stop {
+  uint8_t operation;
+  uint32_t architecture;
+  uint64_t instruction, stack;
+  union {
+    struct {
+      uint64_t number, args[6];
+    };
+    int64_t result;
+  };
+};
+enum { GET_SYSCALL_INFO = 0x420e, BEFORE_CALL = 1, AFTER_CALL = 2 };
+
+/* TCGETS2, which `isatty` uses since glibc 2.42. */
+#define GET_TERMINAL 0x802c542aU
 
 /* Stops this process and its descendants for the tracer at every call that is not known to be harmless. */
 bool filter_calls(void);
@@ -18,13 +40,13 @@ bool filter_calls(void);
 /* Keeps the log short, for a reader that needs only the first of equal records. It then ends with the files left behind. */
 void omit_repeated_records(void);
 
-/* Logs the call at which `thread` has stopped, unless it is harmless. Returns whether it starts a privileged program. */
-bool record_call(FILE *log, pid_t program, pid_t thread);
+/* Starts to trace `program` and its future descendants. */
+bool attach_to(pid_t program);
 
-/* Whether a macro has started this process, as opposed to rustc. */
-bool is_of_macro(pid_t program, pid_t process);
-
-/* If `thread` has faulted at the trap for an import (import-traps.h), logs that, repairs the thread and returns true. */
-bool record_import(FILE *log, pid_t thread);
+/*
+ * Logs their calls until the last one has ended, because filtered calls would fail without a tracer. Unless the program
+ * has called `filter_calls`, it is stopped at every call. Returns the program's wait status.
+ */
+int follow(pid_t program, FILE *log, bool is_filtered);
 
 #endif

@@ -6,7 +6,6 @@
 #define HYBRIDGRID_CONFINE_H
 
 #include "messages.h"
-#include "platform.h"
 
 /* Whether compiles run as `nobody`. In a container that user may be unmapped, or root may not be allowed to switch. */
 extern int runs_as_nobody;
@@ -20,6 +19,12 @@ int become_nobody(void);
 int can_become_nobody(int with_root);
 
 struct failure fail(uint32_t step);
+
+/* Installs the filter and sets no_new_privs, so that setuid programs grant nothing. */
+int filter_system_calls(void);
+
+/* Adds the calls that the observer needs. Every compiler starts only after this. */
+int forbid_tracing(void);
 
 /* Confines this process and all its future children. */
 struct failure confine(void);

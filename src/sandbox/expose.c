@@ -7,7 +7,6 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 
-#include "mounts.h"
 #include "template.h"
 
 /* Mirrors MASKED_MAX in limits.ts. */

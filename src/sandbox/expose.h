@@ -5,7 +5,7 @@
 #ifndef HYBRIDGRID_EXPOSE_H
 #define HYBRIDGRID_EXPOSE_H
 
-#include "platform.h"
+#include "../launcher/platform.h"
 
 /* Masks `path`, which must be inside an exposed directory, in all future sandboxes. */
 int mask_folder(const char *path);

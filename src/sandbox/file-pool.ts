@@ -31,7 +31,7 @@ export interface ViewUpdate {
 }
 
 /**
- * The node's record of one client's pool (pool.h). Each path has its own file there, so equal headers keep distinct
+ * The node's record of one client's pool (place.h). Each path has its own file there, so equal headers keep distinct
  * inodes. The record is right only as long as every update is applied in full.
  */
 export class FilePool {

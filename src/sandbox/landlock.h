@@ -5,7 +5,7 @@
 #ifndef HYBRIDGRID_LANDLOCK_H
 #define HYBRIDGRID_LANDLOCK_H
 
-#include "platform.h"
+#include "../launcher/platform.h"
 
 /* The kernel's Landlock ABI version, or 0 if it has none or a filter refuses the call. */
 int landlock_version(void);

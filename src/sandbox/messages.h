@@ -5,7 +5,7 @@
 #ifndef HYBRIDGRID_MESSAGES_H
 #define HYBRIDGRID_MESSAGES_H
 
-#include "platform.h"
+#include "../launcher/platform.h"
 
 /* The maximum number of sandboxes: the slots of the largest node (SLOTS_MAX in limits.ts). */
 #define SANDBOXES 1024
@@ -29,7 +29,7 @@ struct command_header {
   uint32_t bytes;
   uint32_t command;
   uint32_t sandbox;
-  /* The number of a pool (see pool.h), or 0. */
+  /* The number of a pool (see place.h), or 0. */
   uint32_t pool;
 };
 

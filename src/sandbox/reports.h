@@ -2,7 +2,7 @@
 #ifndef HYBRIDGRID_REPORTS_H
 #define HYBRIDGRID_REPORTS_H
 
-#include "platform.h"
+#include "../launcher/platform.h"
 
 #include <sys/types.h>
 

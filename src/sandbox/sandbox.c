@@ -6,20 +6,18 @@
 #include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
+#include "../observer/system-calls.h"
 #include "confine.h"
 #include "expose.h"
-#include "filter.h"
 #include "landlock.h"
-#include "observed.h"
 #include "place.h"
-#include "pool.h"
 
 #ifndef SYS_close_range
 #define SYS_close_range 436 /* The same on every architecture. */
@@ -119,12 +117,31 @@ static int read_all(void *target, size_t bytes) {
 static char **strings(char **text, const char *end, size_t count) {
   char **list = calloc(count + 1, sizeof *list);
   for (size_t index = 0; list != NULL && index < count; index += 1) {
-    char *stop = memchr(*text, '\0', (size_t)(end - *text));
-    if (stop == NULL) return free(list), errno = EBADMSG, NULL;
-    list[index] = *text;
-    *text = stop + 1;
+    list[index] = next_string(text, end);
+    if (list[index] == NULL) return free(list), errno = EBADMSG, NULL;
   }
   return list;
+}
+
+/*
+ * Forks, and returns in the child, which is then traced. The parent writes OBSERVER_LOG and exits as the child did. If
+ * tracing is forbidden, it exits at once and leaves the log empty.
+ */
+static int continue_observed(void) {
+  int attached[2];
+  char byte;
+  /* A process that has changed its user cannot be traced otherwise. */
+  if (prctl(PR_SET_DUMPABLE, 1, 0, 0, 0) != 0 || pipe2(attached, O_CLOEXEC) != 0) return -1;
+  pid_t compiler = fork();
+  if (compiler < 0) return -1;
+  if (compiler == 0) return read(attached[0], &byte, 1) == 1 && filter_calls() ? 0 : -1;
+
+  /* This is the first process of the PID namespace, so its exit ends the others. */
+  FILE *log = fopen(OBSERVER_LOG, "wx");
+  if (!CAN_OBSERVE || log == NULL || !attach_to(compiler) || write(attached[1], "", 1) != 1) _exit(1);
+  omit_repeated_records();
+  int status = follow(compiler, log, true);
+  _exit(WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status));
 }
 
 static void exec_compiler(const struct sandbox_init *init, uint64_t shared_count) {

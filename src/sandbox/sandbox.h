@@ -5,7 +5,7 @@
 #ifndef HYBRIDGRID_SANDBOX_H
 #define HYBRIDGRID_SANDBOX_H
 
-#include "platform.h"
+#include "../launcher/platform.h"
 
 #include <sys/resource.h>
 

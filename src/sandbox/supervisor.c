@@ -6,7 +6,7 @@
  *   sandbox namespaces FRAME_BYTES PRINTED_BYTES DISK_BYTES FILES STORE ENTRY...   the same for a shipped toolchain
  *   sandbox plain FRAME_BYTES PRINTED_BYTES FOLDER                          child processes in FOLDER/<number>, see landlock.h
  */
-#include "platform.h"
+#include "../launcher/platform.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -28,10 +28,9 @@
 
 #include "confine.h"
 #include "expose.h"
-#include "filter.h"
 #include "landlock.h"
 #include "messages.h"
-#include "pool.h"
+#include "place.h"
 #include "reports.h"
 #include "sandbox.h"
 #include "template.h"

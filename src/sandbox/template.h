@@ -6,7 +6,7 @@
 #ifndef HYBRIDGRID_TEMPLATE_H
 #define HYBRIDGRID_TEMPLATE_H
 
-#include "platform.h"
+#include "../launcher/platform.h"
 
 /* The devices that sandboxes see. */
 extern const char *const DEVICES[];
@@ -25,6 +25,11 @@ extern char **shipped_entries;
 
 /* Increases with each rebuild; 0 while there is no usable template. */
 extern uint32_t template_number;
+
+int is_within(const char *path, const char *folder);
+
+/* Begins to watch for host mounts that change what sandboxes should see. */
+void watch_mounts(void);
 
 /* Creates the missing parent directories of `path`. */
 int make_parents(char *path);

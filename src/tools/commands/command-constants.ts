@@ -27,7 +27,7 @@ export const COMMAND_ANSWER_MAX_MS = 120_000
 export const SILENT_NODE_NAME = 'node-silent'
 export const SILENT_NODE_MS = 60_000
 
-/** A directory in the state directory; see native/core-dumps.h. */
+/** A directory in the state directory; see `prepare_core_dump` in native/trace.c. */
 export const CORE_DUMPS_NAME = 'core-dumps'
 
 /** Stands among the inputs of a run that has asked whether its standard input is a terminal. */

@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <poll.h>
 #include <sched.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
@@ -13,31 +14,81 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "../../../launcher/descriptors.h"
 #include "../../../launcher/text.h"
+#include "../../../observer/system-calls.h"
 #include "cores.h"
-#include "facts.h"
 #include "path-calls.h"
-#include "rings.h"
 #include "streams.h"
 #include "verdict.h"
 
-/* `struct ptrace_syscall_info`, which the C libraries name differently. */
-struct stop {
-  uint8_t operation;
-  uint32_t architecture;
-  uint64_t instruction, stack;
-  union {
-    struct {
-      uint64_t number, args[6];
-    };
-    int64_t result;
-  };
-};
-enum { GET_SYSCALL_INFO = 0x420e, BEFORE_CALL = 1, AFTER_CALL = 2 };
-
-/* TCGETS2, which `isatty` uses since glibc 2.42, and FICLONE. */
-#define GET_TERMINAL 0x802c542aU
+/* FICLONE. */
 #define CLONE_FILE 0x40049409U
+
+/*
+ * A request to an io_uring can do what any system call does. libuv, and so Node.js and CMake, only batches its calls of
+ * `epoll_ctl` that way. Any other request ends the observation.
+ */
+
+/* From <linux/io_uring.h>, which older systems lack. */
+enum { FLAGS_OFFSET = 8, WITH_POLLING_THREAD = 1 << 1, WITHOUT_ARRAY = 1 << 16 };
+enum { REQUESTS_OFFSET = 0x10000000, REQUEST_BYTES = 64, REQUEST_NOTHING = 0, REQUEST_EPOLL_CTL = 29 };
+enum { RINGS_MAX = 256, RING_MAX_BYTES = 1024 * REQUEST_BYTES };
+
+/* The array of requests that a process has mapped. */
+static struct ring {
+  pid_t process;
+  int fd;
+  uint64_t address, bytes;
+} rings[RINGS_MAX];
+static size_t ring_count;
+
+static _Noreturn void refuse_ring(void) { give_up("unobservable", "io_uring"); }
+
+static pid_t process_of(const struct thread *thread) {
+  const char *line = strstr(system_text(text("/proc/%d/status", thread->id)), "\nTgid:");
+  if (line == NULL) refuse_ring();
+  return atoi(line + strlen("\nTgid:"));
+}
+
+static void note_ring(const struct thread *thread, uint64_t address) {
+  if (thread->args[5] != REQUESTS_OFFSET) return;
+  if (ring_count == RINGS_MAX || thread->args[1] > RING_MAX_BYTES) refuse_ring();
+  rings[ring_count++] = (struct ring){process_of(thread), (int)thread->args[4], address, thread->args[1]};
+}
+
+static void check_requests(const struct thread *thread, const struct ring *ring) {
+  static unsigned char requests[RING_MAX_BYTES];
+  read_memory(thread, ring->address, requests, ring->bytes);
+  for (size_t at = 0; at < ring->bytes; at += REQUEST_BYTES)
+    if (requests[at] != REQUEST_NOTHING && requests[at] != REQUEST_EPOLL_CTL) refuse_ring();
+}
+
+static void check_ring_setup(const struct thread *thread) {
+  uint32_t flags;
+  read_memory(thread, thread->args[1] + FLAGS_OFFSET, &flags, sizeof flags);
+  if ((flags & ~(uint32_t)(WITH_POLLING_THREAD | WITHOUT_ARRAY)) != 0) refuse_ring();
+}
+
+/* A polling thread takes requests without a system call. They stay in the array, so that is also checked when it goes away. */
+static void check_rings(const struct thread *thread) {
+  enum action action = thread->rule->action;
+  if (action == SET_UP_RING) check_ring_setup(thread);
+  bool is_entered = false, ends_process = action == END_PROCESS || action == EXECUTE;
+  for (size_t i = ring_count; i-- > 0;) {
+    bool enters = action == ENTER_RING && rings[i].fd == (int)thread->args[0];
+    bool unmaps = action == UNMAP && rings[i].address - thread->args[0] < thread->args[1];
+    if (!(enters || unmaps || ends_process) || rings[i].process != process_of(thread)) continue;
+    check_requests(thread, &rings[i]);
+    if (enters) is_entered = true;
+    else rings[i] = rings[--ring_count];
+  }
+  if (action == ENTER_RING && !is_entered) refuse_ring();
+}
+
+void check_rings_closed(void) {
+  if (ring_count > 0) refuse_ring();
+}
 
 static void check_clone(const struct thread *thread) {
   const uint64_t NAMESPACES = CLONE_NEWNS | CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNET | CLONE_NEWIPC | CLONE_NEWUTS;

@@ -7,4 +7,7 @@
 /* Call this when a thread has stopped before or after a system call. */
 void handle_call(struct thread *thread);
 
+/* Call this when the command has ended. An io_uring that is still mapped may hold unchecked requests. */
+void check_rings_closed(void);
+
 #endif

@@ -9,6 +9,7 @@
 
 #include "../../../launcher/constants.h"
 #include "../../../launcher/records/sha256.h"
+#include "../../../launcher/wire.h"
 #include "command-constants.h"
 
 /* A SHA-256 in hexadecimal. */
@@ -58,5 +59,21 @@ bool is_of_session(const char *name);
 
 /* Sets `command.name`. */
 void name_command(void);
+
+/* Why make or ninja has started the command. */
+enum origin {
+  RULE,
+  TEST_OR_INSTALL,
+  /* make's `$(shell …)`. */
+  SHELL_FUNCTION,
+  /* A compile outside make and ninja. */
+  NO_RULE
+};
+
+/* Also sets `command.build_directories`. */
+enum origin find_origin(void);
+
+/* A process's arguments (`cmdline`) or variables (`environ`), each of which ends with a NUL. */
+struct fields strings_of(pid_t process, const char *file);
 
 #endif

@@ -7,8 +7,6 @@
 
 #include "command.h"
 
-#include "../../../launcher/wire.h"
-
 /* Call this when the command has its name. */
 void find_context(void);
 

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "../../../launcher/text.h"
-#include "facts.h"
 #include "streams.h"
 #include "verdict.h"
 

@@ -25,7 +25,6 @@
 #include "../../../launcher/traced.h"
 #include "context.h"
 #include "lookup.h"
-#include "origin.h"
 #include "reports.h"
 #include "trace.h"
 

@@ -10,7 +10,6 @@
 #include "../../../launcher/process-state.h"
 #include "../../../launcher/records/file-digests.h"
 #include "../../../launcher/text.h"
-#include "facts.h"
 #include "kernel-files.h"
 #include "lookup.h"
 #include "path-calls.h"

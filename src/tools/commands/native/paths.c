@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "../../../launcher/text.h"
-#include "facts.h"
 #include "threads.h"
 #include "verdict.h"
 

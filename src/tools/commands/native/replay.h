@@ -4,8 +4,6 @@
 
 #include "command.h"
 
-#include "../../../launcher/wire.h"
-
 /* Takes the summary and the effects of a result's record. Exits as the command did, unless they cannot be carried out. */
 void replay(struct fields record);
 

@@ -4,8 +4,6 @@
 
 #include "command.h"
 
-#include "../../../launcher/wire.h"
-
 void put_plain(struct bytes *json, const char *text);
 void put_quoted(struct bytes *json, const char *text);
 

@@ -1,17 +1,10 @@
 #include "rules.h"
 
-#include <linux/audit.h>
 #include <sys/syscall.h>
 
 #include "../../../observer/system-calls.h"
 
 #if CAN_OBSERVE
-#ifdef __x86_64__
-const uint32_t OWN_ARCHITECTURE = AUDIT_ARCH_X86_64;
-#else
-const uint32_t OWN_ARCHITECTURE = AUDIT_ARCH_AARCH64;
-#endif
-
 /* Older headers lack these. */
 enum { NR_IO_URING_SETUP = 425, NR_IO_URING_ENTER = 426 };
 enum { NR_CLONE3 = 435, NR_CLOSE_RANGE = 436, NR_FACCESSAT2 = 439, NR_EPOLL_PWAIT2 = 441, NR_FCHMODAT2 = 452 };
@@ -137,6 +130,5 @@ const struct rule *rule_for(uint64_t number) {
   return number < sizeof RULES / sizeof *RULES && RULES[number].action != 0 ? &RULES[number] : NULL;
 }
 #else
-const uint32_t OWN_ARCHITECTURE = 0;
 const struct rule *rule_for(uint64_t number) { return (void)number, NULL; }
 #endif

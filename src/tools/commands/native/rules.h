@@ -36,7 +36,4 @@ struct rule {
 /* NULL for any other call, which ends the observation. */
 const struct rule *rule_for(uint64_t number);
 
-/* The AUDIT_ARCH_ value of the calls that the rules are for. */
-extern const uint32_t OWN_ARCHITECTURE;
-
 #endif

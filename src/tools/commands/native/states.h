@@ -4,10 +4,7 @@
 
 #include "command.h"
 
-#include <sys/stat.h>
-
 #include "../../../launcher/records/file-digests.h"
-#include "../../../launcher/wire.h"
 
 /* What `lstat` and `readlink` have shown. */
 struct sighting {

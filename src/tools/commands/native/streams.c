@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include "../../../launcher/text.h"
-#include "facts.h"
 #include "reports.h"
 #include "verdict.h"
 

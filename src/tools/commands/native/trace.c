@@ -1,5 +1,6 @@
 #include "trace.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <signal.h>
 #include <string.h>
@@ -10,19 +11,17 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../../../launcher/descriptors.h"
 #include "../../../launcher/records/file-digests.h"
+#include "../../../launcher/records/node-state.h"
 #include "../../../launcher/text.h"
 #include "../../../observer/supervisor.h"
 #include "../../../observer/system-calls.h"
 #include "calls.h"
-#include "core-dumps.h"
 #include "cores.h"
-#include "facts.h"
-#include "inner-calls.h"
 #include "outcome.h"
 #include "path-calls.h"
 #include "reports.h"
-#include "rings.h"
 #include "states.h"
 #include "streams.h"
 #include "verdict.h"
@@ -47,6 +46,61 @@ static double own_cpu_ms(const struct rusage *of_command) {
 }
 
 static bool is_quick(void) { return command.is_quick || verdict->cpu_ms < COMMAND_CPU_MIN_MS; }
+
+/*
+ * A compiler call within a command goes to the node as usual. The node, a peer or the cache may then read the headers in its
+ * place, so the node has to say what the call depends on. A launcher that becomes the compiler is observed like any program.
+ */
+
+/* The call may replace a file that the command has examined. */
+static void begin_inner_call(void) {
+  for (struct entry *entry = latest_entry(); entry != NULL; entry = entry->next) save_state(entry);
+}
+
+static int hex_value(char digit) { return digit <= '9' ? digit - '0' : digit - 'a' + 10; }
+
+/* The answer is a JSON string of hexadecimal digits. Spec: src/tools/commands/inner-calls.ts */
+static struct fields describe(const struct thread *launcher) {
+  struct bytes json = {0}, bytes = {0};
+  put_plain(&json, text("{\"tracer\":%d,\"launcher\":%d", getpid(), launcher->id));
+  const char *answer = ask("command-inner-call", &json);
+  if (answer == NULL || *answer != '"') give_up("inner-call", "");
+  for (answer++; answer[0] != '\0' && answer[1] != '\0'; answer += 2) put_u8(&bytes, (uint8_t)(16 * hex_value(answer[0]) + hex_value(answer[1])));
+  return (struct fields){bytes.at, bytes.at + bytes.length, false};
+}
+
+static void note_output(pid_t thread, const char *path) {
+  const struct entry *known = latest_entry();
+  struct entry *entry = resolve(thread, path, KEEP_LINK);
+  if (entry != NULL && strcmp(entry->path, "/dev/null") == 0) return;
+  note_recreated(entry);
+  if (entry->now.error == 0 && !has_type(&entry->now, S_IFREG)) give_up("special-output", entry->path);
+  if (entry != known && entry == latest_entry() && !is_below_new_directory(entry)) entry->is_compiler_output = true;
+  if (entry->is_compiler_output && entry->now.error == 0 && !is_like_new_file(&entry->now)) give_up("special-output", entry->path);
+  entry->is_target = true;
+}
+
+static void note_input(pid_t thread, const char *input) {
+  struct entry *entry = resolve(thread, input + 1, FOLLOW_LINK);
+  if (*input == 'n') note_listed(entry);
+  if (*input != 'f' || entry == NULL || entry->is_modified || entry->is_foreign) return;
+  note_examined(entry);
+  /* The file is seen here only after the call has read it. */
+  struct timespec changed = entry->before.stat.st_ctim;
+  double changed_ms = (double)changed.tv_sec * 1e3 + (double)changed.tv_nsec / 1e6;
+  if (has_type(&entry->before, S_IFREG) && changed_ms > command.began_ms) give_up("changed", entry->path);
+}
+
+/* Call this when a launcher has exited, before its parent hears of that. */
+static void end_inner_call(const struct thread *launcher) {
+  struct fields answer = describe(launcher);
+  const char *subject = take_text(&answer);
+  struct fields outputs = take_fields(&answer), inputs = take_fields(&answer), others = take_fields(&answer);
+  if (!well_formed(&answer)) give_up("inner-call", subject);
+  while (outputs.at < outputs.end && !outputs.bad) note_output(launcher->id, take_text(&outputs));
+  while (inputs.at < inputs.end && !inputs.bad) note_input(launcher->id, take_text(&inputs));
+  while (others.at < others.end && !others.bad) note_learned(take_text(&others));
+}
 
 /* The thread's parent hears of its end only when this has reaped it. */
 static void handle_end(pid_t program, struct thread *thread) {
@@ -117,7 +171,7 @@ static bool attach(pid_t program) {
   return ptrace(PTRACE_SEIZE, program, NULL, (void *)(OWN_OPTIONS | CHILD_OPTIONS)) == 0 && ptrace(PTRACE_INTERRUPT, program, NULL, NULL) == 0;
 }
 
-static void follow(pid_t program) {
+static void follow_command(pid_t program) {
   before_leaving = release_cores;
   begin_hashing(COMMAND_HASHED_MAX_BYTES);
   for (;;) {
@@ -141,11 +195,32 @@ static void report_verdict(void) {
   if (verdict->reason[0] != '\0') report_run(verdict->reason, verdict->cause, verdict->cpu_ms < 0 ? cpu_ms_of(&usage) : verdict->cpu_ms);
 }
 
+/* It keeps only the last dump. */
+static bool enter_empty_directory(const char *path) {
+  mkdir(path, 0700);
+  DIR *all = chdir(path) == 0 ? opendir(".") : NULL;
+  for (struct dirent *entry; all != NULL && (entry = readdir(all)) != NULL;) unlink(entry->d_name);
+  return all != NULL;
+}
+
+/*
+ * make says "(core dumped)" only if its own child has dumped core, and that child is the supervisor. This keeps that dump small
+ * and out of the way. False if it could replace the command's. See core(5): a program that receives dumps is told the limit, and
+ * the kernel writes no file with less than a page.
+ */
+static bool prepare_core_dump(void) {
+  const char *pattern = system_text("/proc/sys/kernel/core_pattern");
+  bool is_file = *pattern != '|' && *pattern != '@';
+  if (*pattern == '/' ? strstr(pattern, "%p") == NULL : is_file && !enter_empty_directory(in_state_directory(CORE_DUMPS_NAME))) return false;
+  rlim_t bytes = is_file ? (rlim_t)sysconf(_SC_PAGESIZE) : 0;
+  return setrlimit(RLIMIT_CORE, &(struct rlimit){bytes, bytes}) == 0;
+}
+
 /* make passes a signal on to its commands. The terminal sends its own to the whole process group. */
 static bool is_from_make(const siginfo_t *received) { return received->si_pid == getppid(); }
 
 void observe(void) {
-  static const struct supervision SUPERVISION = {COMMAND_TRACER_NAME, attach, follow, report_verdict, is_from_make, prepare_core_dump};
+  static const struct supervision SUPERVISION = {COMMAND_TRACER_NAME, attach, follow_command, report_verdict, is_from_make, prepare_core_dump};
   report_start();
   if (!CAN_OBSERVE || !share_verdict()) return;
   /* The tracer has none of the command's descriptors. */

@@ -1,4 +1,4 @@
-/* Why a command cannot be cached. The tracer leaves that for the supervisor, which knows in the end how long it has taken. */
+/* What decides about a command besides its paths: the other inputs (src/tools/commands/inputs.ts), or why it cannot be cached. */
 #ifndef HG_VERDICT_H
 #define HG_VERDICT_H
 
@@ -6,6 +6,7 @@
 
 #include <limits.h>
 
+/* The tracer leaves this for the supervisor, which knows in the end how long the command has taken. */
 extern struct verdict {
   /* Empty unless the tracer has given up. The reasons are listed in src/execution/calls/command-log.ts. */
   char reason[32], cause[PATH_MAX];
@@ -21,5 +22,17 @@ _Noreturn void give_up(const char *reason, const char *cause);
 
 /* What `give_up` must undo first, or NULL. */
 extern void (*before_leaving)(void);
+
+/* Finds the states of all inputs without a path. Call this before the tracer starts. */
+void save_facts(void);
+
+/* Makes the result depend on such an input, as `t` for the terminal. `input` must be a constant. */
+void note_fact(const char *input);
+
+/* Keeps what the node has said about an inner call, apart from paths, until the report. */
+void note_learned(const char *item);
+
+/* Adds both to the report of a run. */
+void put_facts(struct bytes *json);
 
 #endif
