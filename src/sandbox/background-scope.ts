@@ -11,6 +11,9 @@ import { toolchainProcesses } from '../toolchain/toolchain-process.ts'
 /** systemd usually needs a few milliseconds. */
 const MOVE_MAX_MS = 3_000
 const POLL_MS = 10
+/** The service, object and interface, and a method with its signature. See org.freedesktop.systemd1(5). */
+const SYSTEMD_MANAGER = ['org.freedesktop.systemd1', '/org/freedesktop/systemd1', 'org.freedesktop.systemd1.Manager']
+const START_UNIT = ['StartTransientUnit', 'ssa(sv)a(sa(sv))']
 
 /**
  * Has systemd move a process into a scope with a low weight. Where systemd divides the processor between applications,
@@ -30,26 +33,8 @@ export async function moveToBackgroundScope(
     ['IOWeight', 't', `${PEER_COMPILE_WEIGHT}`],
     ['CollectMode', 's', 'inactive-or-failed'],
   ]
-  // See org.freedesktop.systemd1(5).
-  const method = [
-    'org.freedesktop.systemd1',
-    '/org/freedesktop/systemd1',
-    'org.freedesktop.systemd1.Manager',
-    'StartTransientUnit',
-    'ssa(sv)a(sa(sv))',
-  ]
-  const argv = [
-    'busctl',
-    `--${manager}`,
-    '--',
-    'call',
-    ...method,
-    unit,
-    'fail',
-    `${properties.length}`,
-    ...properties.flat(),
-    '0',
-  ]
+  const args = [unit, 'fail', `${properties.length}`, ...properties.flat(), '0']
+  const argv = ['busctl', `--${manager}`, '--', 'call', ...SYSTEMD_MANAGER, ...START_UNIT, ...args]
   const { PATH = '/usr/bin:/bin', XDG_RUNTIME_DIR = `/run/user/${process.geteuid?.()}` } = process.env
   const until = clock.now() + MOVE_MAX_MS
   const answer = await toolchainProcesses.ask(argv, { cwd: '/', env: { PATH, XDG_RUNTIME_DIR }, withinMs: MOVE_MAX_MS })

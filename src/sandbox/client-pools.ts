@@ -31,7 +31,7 @@ interface OpenPool {
 /** Gives the clients of one supervisor a pool each, and closes those that are idle, full or in doubt. */
 export class ClientPools {
   readonly #components: ClientPoolsComponents
-  readonly #limits: Pick<RunLimits, 'poolBytes' | 'poolIdleMs'>
+  readonly #limits: RunLimits
   readonly #stopping: AbortSignal
   readonly #byClient = new Map<string, OpenPool>()
   /** Includes pools that only wait for their last sandboxes. */
@@ -39,11 +39,7 @@ export class ClientPools {
   /** Numbers are never used twice, so no pool can begin with the files of another. */
   #pools = 0
 
-  constructor(
-    components: ClientPoolsComponents,
-    limits: Pick<RunLimits, 'poolBytes' | 'poolIdleMs'>,
-    stopping: AbortSignal,
-  ) {
+  constructor(components: ClientPoolsComponents, limits: RunLimits, stopping: AbortSignal) {
     this.#components = components
     this.#limits = limits
     this.#stopping = stopping

@@ -18,6 +18,7 @@ import { promisify } from 'node:util'
 import { RunnerError, type RunRequest } from '../action/runner.ts'
 import { pause } from '../base/async/repeat.ts'
 import type { Clock } from '../base/clock.ts'
+import { ifThere } from '../base/files/if-there.ts'
 import type { JobPaths } from './job-paths.ts'
 import type { RunLimits } from './run-limits.ts'
 import { TREE_LIST } from './tree-list.ts'
@@ -27,7 +28,7 @@ const SYNC_MAX_BYTES = 256 * 1024
 
 /** Creates a run's directories and input files under `root`. */
 export async function placeFiles(root: string, paths: JobPaths, files: RunRequest['files']): Promise<void> {
-  await orRefused(async () => {
+  try {
     for (const folder of paths.folders) makeFolder(root, folder)
     for (const [index, { bytes, mtimeSeconds }] of files.entries()) {
       const path = `${root}${paths.files[index]}`
@@ -36,21 +37,19 @@ export async function placeFiles(root: string, paths: JobPaths, files: RunReques
       const time = new Date(1000 * mtimeSeconds) // A negative number would mean the current time.
       utimesSync(path, time, time)
     }
-  })
+  } catch (error) {
+    refuse(error)
+  }
 }
 
 /** Writes the tree list into the sandbox's root, where the sandbox process reads it. */
-export async function placeList(root: string, list: Uint8Array): Promise<void> {
-  await orRefused(() => writeNew(root + TREE_LIST, list))
+export function placeList(root: string, list: Uint8Array): Promise<void> {
+  return writeNew(root + TREE_LIST, list).catch(refuse)
 }
 
-/** Blames failures on the request: conflicting paths, or more data than the sandbox can hold. */
-async function orRefused(place: () => Promise<void>): Promise<void> {
-  try {
-    await place()
-  } catch (error) {
-    throw new RunnerError({ code: 'RUNNER_PATH_REFUSED' }, 'an input file cannot be created', { cause: error })
-  }
+/** Blames a failure on the request: conflicting paths, or more data than the sandbox can hold. */
+function refuse(cause: unknown): never {
+  throw new RunnerError({ code: 'RUNNER_PATH_REFUSED' }, 'an input file cannot be created', { cause })
 }
 
 /** Creates a directory and its parents, world-writable because the compile may run as another user. */
@@ -88,7 +87,7 @@ export async function collectFiles(
 }
 
 async function readRegular(root: string, path: string, maxBytes: number): Promise<Uint8Array | undefined> {
-  const file = openRegular(root, path)
+  const file = ifThere(() => openRegular(root, path))
   if (file === undefined) return undefined
   try {
     const found = fstatSync(file)
@@ -102,15 +101,11 @@ async function readRegular(root: string, path: string, maxBytes: number): Promis
 }
 
 function openRegular(root: string, path: string): number | undefined {
-  try {
-    for (let folder = posix.dirname(path); folder !== '/'; folder = posix.dirname(folder)) {
-      if (!lstatSync(root + folder).isDirectory()) return undefined
-    }
-    // Without O_NONBLOCK, opening a FIFO would block.
-    return openSync(root + path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK)
-  } catch {
-    return undefined // Missing or unreadable.
+  for (let folder = posix.dirname(path); folder !== '/'; folder = posix.dirname(folder)) {
+    if (!lstatSync(root + folder).isDirectory()) return undefined
   }
+  // Without O_NONBLOCK, opening a FIFO would block.
+  return openSync(root + path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK)
 }
 
 const readInThread = promisify(read)

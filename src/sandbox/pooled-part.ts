@@ -60,13 +60,8 @@ const OWN_FOLDERS = ['/tmp', '/dev', '/etc']
 
 /** Maps a directory to the highest one around it that can be mounted, if there is any. */
 function topFolders(unmountable: readonly string[], shown: ShownFolders): (folder: string) => string | undefined {
-  const taken = withParents([
-    ...unmountable,
-    ...OWN_FOLDERS,
-    ...shown.toolchains,
-    ...shown.masked,
-    ...(shown.shipped ?? []),
-  ])
+  const { toolchains, masked, shipped = [] } = shown
+  const taken = withParents([...unmountable, ...OWN_FOLDERS, ...toolchains, ...masked, ...shipped])
   // Of the directories that the host shares with clients, `/usr/share` may have `locale`, and all others `lib`.
   const isShared = (folder: string) => isShown(`${folder}/lib`, shown) || isShown(`${folder}/locale`, shown)
   const tops = new Map<string, string>([['/', '']])

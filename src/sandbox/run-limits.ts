@@ -14,42 +14,26 @@ import {
   PRINTED_MAX_BYTES,
 } from '../base/limits/limits.ts'
 
-/** Resource limits for one run. Memory, file size, open files and CPU are per process; the rest are per run. */
-export interface RunLimits {
-  readonly wallMs: number
-  readonly cpuSeconds: number
-  readonly memoryBytes: number
-  readonly fileBytes: number
-  readonly processes: number
-  readonly openFiles: number
-  /** The total size and number of files. Enforced only for confined runs. */
-  readonly diskBytes: number
-  readonly files: number
-  /** The combined size of the arguments, environment, compiler path and working directory. */
-  readonly argumentBytes: number
-  readonly inputBytes: number
-  readonly outputBytes: number
-  /** stdout and stderr, each. */
-  readonly printedBytes: number
-  /** The size of the files kept for one client's later runs, and how long they outlast its last one. */
-  readonly poolBytes: number
-  readonly poolIdleMs: number
-}
-
-/** The limits for a peer's compile. */
-export const RUN_LIMITS: RunLimits = {
+/** The limits for a peer's compile. Memory, file size, open files and CPU are per process; the rest are per run. */
+export const RUN_LIMITS = {
   wallMs: COMPILE_WALL_MAX_MS,
   cpuSeconds: COMPILE_CPU_MAX_SECONDS,
   memoryBytes: COMPILE_MEMORY_MAX_BYTES,
   fileBytes: OUTPUT_MAX_BYTES,
   processes: COMPILE_PROCESSES_MAX,
   openFiles: COMPILE_OPEN_FILES_MAX,
+  /** The total size and number of files. Enforced only for confined runs. */
   diskBytes: COMPILE_DISK_MAX_BYTES,
   files: COMPILE_FILES_MAX,
+  /** The combined size of the arguments, environment, compiler path and working directory. */
   argumentBytes: COMPILE_ARGUMENTS_MAX_BYTES,
   inputBytes: INPUT_MAX_BYTES,
   outputBytes: OUTPUT_MAX_BYTES,
+  /** stdout and stderr, each. */
   printedBytes: PRINTED_MAX_BYTES,
+  /** The size of the files kept for one client's later runs, and how long they outlast its last one. */
   poolBytes: POOL_MAX_BYTES,
   poolIdleMs: POOL_IDLE_MS,
 }
+
+export type RunLimits = Readonly<typeof RUN_LIMITS>

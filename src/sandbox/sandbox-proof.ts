@@ -45,22 +45,13 @@ export type Prove = (toolchain: AnyToolchain, signal: AbortSignal) => Promise<Pr
  */
 export function sandboxProof(components: SandboxProofComponents): Prove {
   const { runner, toolchains } = components
-  const hiddenPart = (toolchain: AnyToolchain) =>
-    hidesFiles(runner.sandbox)
-      ? toolchains.partsOf(toolchain).find((path) => !runner.shows(normalize(path), toolchain.driver))
-      : undefined
   return async (toolchain, signal) => {
-    const hidden = hiddenPart(toolchain)
+    const parts = hidesFiles(runner.sandbox) ? toolchains.partsOf(toolchain) : []
+    const hidden = parts.find((path) => !runner.shows(normalize(path), toolchain.driver))
     if (hidden !== undefined)
       return { kind: 'unfit', reason: 'hidden-file', why: `it reads ${hidden}, which the sandbox does not show` }
     try {
-      const { probe } = components.kindOf(toolchain.driver)
-      const { digest: expected } = await runProbe(
-        { ...components, pathFolders: programFolders(toolchain) },
-        toolchain.driver,
-        probe,
-      )
-      return await compareIn(components, toolchain, probe, expected, signal)
+      return await compareProbes(components, toolchain, signal)
     } catch (error) {
       signal.throwIfAborted()
       const isSandboxFault = error instanceof RunnerError && error.reason.code !== 'RUNNER_COMPILER_REFUSED'
@@ -70,20 +61,21 @@ export function sandboxProof(components: SandboxProofComponents): Prove {
   }
 }
 
-async function compareIn(
-  { runner, contents, toolchains }: SandboxProofComponents,
+async function compareProbes(
+  components: SandboxProofComponents,
   toolchain: AnyToolchain,
-  probe: ToolchainProbe,
-  expected: Sha256Hex,
   signal: AbortSignal,
 ): Promise<Proof> {
+  const { runner, toolchains, kindOf } = components
+  const { probe } = kindOf(toolchain.driver)
+  const outside = await runProbe({ ...components, pathFolders: programFolders(toolchain) }, toolchain.driver, probe)
   const libraryFolders = await toolchains.libraryFoldersOf(toolchain)
-  const request = await requestFor({ runner, contents }, toolchain, probe)
+  const request = await requestFor(components, toolchain, probe)
   const { exitCode, stderr, outputs } = await runner.run({ ...request, libraryFolders }, signal)
   const [object] = outputs
   if (exitCode !== 0 || object === undefined)
     return { kind: 'unfit', reason: 'fails', why: `it fails in the sandbox: ${firstLine(stderr)}` }
-  if (probe.digest(object.bytes) === expected) return { kind: 'fit' }
+  if (probe.digest(object.bytes) === outside.digest) return { kind: 'fit' }
   const where = hidesFiles(runner.sandbox) ? 'in the sandbox, which may hide a file that it reads' : 'in each run'
   return { kind: 'unfit', reason: 'differs', why: `it generates different code ${where}` }
 }
@@ -91,7 +83,7 @@ async function compareIn(
 const FOLDER = '/hybridgrid'
 
 async function requestFor(
-  { runner, contents }: Pick<SandboxProofComponents, 'runner' | 'contents'>,
+  { runner, contents }: SandboxProofComponents,
   toolchain: AnyToolchain,
   probe: ToolchainProbe,
 ): Promise<RunRequest> {

@@ -82,27 +82,20 @@ export async function createSandboxRunner(
   return new SandboxRunner(sandboxes, { clock: components.clock, workFolder, limits, shownFolders })
 }
 
+interface ShippedRunnerInit extends Required<Pick<SandboxRunnerInit, 'helper' | 'workFolder' | 'contentFolder'>> {
+  readonly root: ShippedRoot
+}
+
 /** Creates the runner for one shipped toolchain. Rejects unless it gets namespaces: a peer's programs never run without. */
 export async function createShippedRunner(
   components: SandboxRunnerComponents,
-  {
-    helper,
-    workFolder,
-    contentFolder,
-    root,
-  }: Required<Pick<SandboxRunnerInit, 'helper' | 'workFolder' | 'contentFolder'>> & { readonly root: ShippedRoot },
+  { helper: program, workFolder: folder, contentFolder, root }: ShippedRunnerInit,
 ): Promise<CompilerRunner> {
   const limits = RUN_LIMITS
-  const sandboxes = await supervisedSandboxes(components, {
-    program: helper,
-    folder: workFolder,
-    contentFolder,
-    limits,
-    root,
-  })
+  const sandboxes = await supervisedSandboxes(components, { program, folder, contentFolder, limits, root })
   if ('why' in sandboxes)
     throw new RunnerError({ code: 'RUNNER_COMPILER_REFUSED' }, `it has no sandbox: ${sandboxes.why}`)
-  return new SandboxRunner(sandboxes, { clock: components.clock, workFolder, limits, shownFolders: [], root })
+  return new SandboxRunner(sandboxes, { clock: components.clock, workFolder: folder, limits, shownFolders: [], root })
 }
 
 /** The confinement available on macOS or Windows, if any. */
@@ -222,10 +215,8 @@ class SandboxRunner implements CompilerRunner {
       if (list === undefined || request.files.length > 0 || early) await placeFiles(sandbox.root, paths, request.files)
       if (list !== undefined) await placeList(sandbox.root, list)
       const confined = this.sandbox.kind === 'namespaces'
-      const argv = [
-        request.calledAs ?? request.compiler,
-        ...(confined ? request.args : plainArguments(request, sandbox.root, paths)),
-      ]
+      const args = confined ? request.args : plainArguments(request, sandbox.root, paths)
+      const argv = [request.calledAs ?? request.compiler, ...args]
       const env = this.#environment(request)
       const command = { cwd: paths.cwd, argv, env, placing: list !== undefined, resources, isObserved }
       const run = () => sandbox.run(command, signal)
@@ -283,14 +274,11 @@ class SandboxRunner implements CompilerRunner {
     const { limits } = this.#init
     if (Math.max(end.stdout.length, end.stderr.length) >= limits.printedBytes) throw tooLarge('printed')
     const contents = await collectFiles(root, outputs, limits)
-    if (
-      this.sandbox.kind === 'none' &&
-      !request.mayRecordPaths &&
-      contents.some((bytes) => bytes !== undefined && (containsSandboxPath(bytes, root) || hasGccBytecode(bytes)))
-    )
+    const mayDiffer = this.sandbox.kind === 'none' && !request.mayRecordPaths
+    if (mayDiffer && contents.some((bytes) => bytes && (containsSandboxPath(bytes, root) || hasGccBytecode(bytes))))
       throw pathRefused('an output contains the path of the sandbox')
-    const isRedirected = this.sandbox.kind !== 'namespaces' && request.files.some(({ path }) => isAbsolutePath(path))
-    if (isRedirected && !request.mayRecordPaths && contents.some((bytes) => bytes && hashesSourcePath(bytes)))
+    const isRedirected = request.files.some(({ path }) => isAbsolutePath(path))
+    if (mayDiffer && isRedirected && contents.some((bytes) => bytes && hashesSourcePath(bytes)))
       throw pathRefused('an output depends on the path of its source')
     const found = request.outputs.flatMap((path, index) => {
       const bytes = contents[index]
@@ -323,6 +311,6 @@ function containsSandboxPath(bytes: Uint8Array, root: string): boolean {
   return asBuffer(bytes).includes(basename(dirname(root)))
 }
 
-function tooLarge(what: 'input' | 'output' | 'printed'): RunnerError {
+function tooLarge(what: 'input' | 'printed'): RunnerError {
   return new RunnerError({ code: 'RUNNER_TOO_LARGE', what }, `the ${what} of a compile exceeds its limit`)
 }

@@ -5,7 +5,7 @@ import { constants } from 'node:os'
 import { join } from 'node:path'
 import { RunnerError } from '../action/runner.ts'
 import { RunningTasks } from '../base/async/running-tasks.ts'
-import type { Clock } from '../base/clock.ts'
+import { type Clock, startTimer } from '../base/clock.ts'
 import { makeFolder } from '../base/files/make-folder.ts'
 import { killGroup } from '../base/system/child-processes.ts'
 import { lowerPriority } from '../base/system/lower-priority.ts'
@@ -47,12 +47,9 @@ export function spawnedSandboxes(
     return {
       root,
       run: async (command, signal) => {
-        const bounded = {
-          ...command,
-          reportsUsage,
-          argv: [...commandPrefix(root, command.argv[0] ?? ''), ...command.argv],
-        }
-        return running.track(runChild(clock, limits, root, bounded, AbortSignal.any([signal, stopping.signal])))
+        const argv = [...commandPrefix(root, command.argv[0] ?? ''), ...command.argv]
+        const ending = AbortSignal.any([signal, stopping.signal])
+        return running.track(runChild(clock, limits, root, { ...command, reportsUsage, argv }, ending))
       },
       discard: () => void running.track(remove(root)),
     }
@@ -105,13 +102,10 @@ async function runChild(
   }
   // Leftover descendants would outlive the compile and hold its pipes open.
   child.once('exit', () => !windows && killGroup(child))
-  const timer = new AbortController()
   const onAbort = () => kill(signal.reason)
   signal.addEventListener('abort', onAbort, { once: true })
-  const watch = clock.sleep(limits.wallMs, timer.signal).then(
-    () => kill(new RunnerError({ code: 'RUNNER_TIME_LIMIT' }, 'the compile took too long')),
-    () => undefined, // It ended in time.
-  )
+  const onTime = () => kill(new RunnerError({ code: 'RUNNER_TIME_LIMIT' }, 'the compile took too long'))
+  const cancelTimer = startTimer(clock, limits.wallMs, onTime)
   const [, stdout = [], stderr = [], report = []] = child.stdio.map((stream) =>
     stream ? gather(stream, limits, kill) : [],
   )
@@ -127,8 +121,7 @@ async function runChild(
     }
   } finally {
     signal.removeEventListener('abort', onAbort)
-    timer.abort()
-    await watch
+    cancelTimer()
   }
 }
 

@@ -21,20 +21,26 @@ export interface SupervisedSandboxInit {
 
 /** Wraps a sandbox that the supervisor has prepared. Throws `RunnerError` if its root is unreachable. */
 export function supervisedSandbox(supervisor: Supervisor, init: SupervisedSandboxInit): Sandbox {
-  const sandboxRoot = init.folder === undefined ? enter(init.pid) : plain(join(init.folder, `${init.number}`))
+  const { folder, pid, number, onFree } = init
+  const { root, leave } = folder === undefined ? enter(pid) : plain(join(folder, `${number}`))
   return {
-    root: sandboxRoot.root,
+    root,
     run: (command, signal) => run(supervisor, init, command, signal),
-    discard: () => {
-      if (sandboxRoot.leave()) init.onFree()
+    discard() {
+      try {
+        leave()
+      } catch {
+        return // The compile made directories that we cannot enter, so this number is never reused.
+      }
+      onFree()
     },
   }
 }
 
 interface SandboxRoot {
   readonly root: string
-  /** Releases the root. Returns false if some of the compile's files remain. */
-  leave(): boolean
+  /** Releases the root. Throws if some of the compile's files remain. */
+  leave(): void
 }
 
 /**
@@ -47,13 +53,7 @@ function enter(pid: number): SandboxRoot {
     closeSync(file)
     throw lost('the sandbox exited while idle')
   }
-  return {
-    root: `/proc/self/fd/${file}`,
-    leave: () => {
-      closeSync(file)
-      return true
-    },
-  }
+  return { root: `/proc/self/fd/${file}`, leave: () => closeSync(file) }
 }
 
 function openRoot(pid: number): number {
@@ -65,17 +65,7 @@ function openRoot(pid: number): number {
 }
 
 function plain(root: string): SandboxRoot {
-  return {
-    root,
-    leave: () => {
-      try {
-        rmSync(root, { recursive: true, force: true })
-        return true
-      } catch {
-        return false // The compile made directories that we cannot enter, so this number is never reused.
-      }
-    },
-  }
+  return { root, leave: () => rmSync(root, { recursive: true, force: true }) }
 }
 
 async function run(
@@ -115,10 +105,8 @@ export function lost(message: string, cause?: unknown): RunnerError {
 export function notStarted(failure: SupervisorFailure, cause?: unknown): RunnerError {
   if (failure.step === OUTDATED)
     return new RunnerError({ code: 'RUNNER_OUTDATED' }, 'the host’s files changed after the sandbox was prepared')
-  if (failure.errno === system.errno.E2BIG && OF_ARGUMENTS.has(failure.step)) {
-    const reason = { code: 'RUNNER_TOO_LARGE', what: 'arguments' } as const
-    return new RunnerError(reason, 'the argument list is too long')
-  }
+  if (failure.errno === system.errno.E2BIG && OF_ARGUMENTS.has(failure.step))
+    return new RunnerError({ code: 'RUNNER_TOO_LARGE', what: 'arguments' }, 'the argument list is too long')
   return new RunnerError({ code: 'RUNNER_NOT_STARTED', ...failure }, describeFailure(failure), { cause })
 }
 

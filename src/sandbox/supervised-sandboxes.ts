@@ -1,7 +1,9 @@
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { isOutdated, RunnerError } from '../action/runner.ts'
+import { pause } from '../base/async/repeat.ts'
 import type { Clock } from '../base/clock.ts'
+import { messageOf } from '../base/errors.ts'
 import { makeFolder } from '../base/files/make-folder.ts'
 import { MASKED_MAX } from '../base/limits/limits.ts'
 import type { Logger } from '../base/log.ts'
@@ -38,34 +40,20 @@ export async function supervisedSandboxes(
     ...(root?.files ?? []).flatMap(({ path, from }) => [`F${path}`, from]),
     ...(root?.links ?? []).flatMap(({ path, target }) => [`L${path}`, target]),
   ]
-  const unconfined = async (why: string) =>
-    root ? { why } : plainSandboxes(components, { program, folder, limits }, why)
-  const start = () => {
-    const store = contentFolder === undefined ? [] : [realpathSync(contentFolder)] // The supervisor changes its root.
-    return startSupervisor(components, { program, args: ['namespaces', ...bounds, ...store, ...entries] })
+  const startWith = async (args: () => readonly string[], init: Omit<PoolInit, 'limits'>) => {
+    const start = () => startSupervisor(components, { program, args: args() })
+    const supervisor = await start()
+    if ('why' in supervisor) return supervisor
+    return new SupervisedSandboxes({ ...components, start, supervisor }, { limits, ...init })
   }
-  const confined = await start()
-  if (!('why' in confined)) {
-    const pool = new SupervisedSandboxes({ ...components, start, supervisor: confined }, { limits, folder: undefined })
-    const why = await pool.whyUnreachable()
-    if (why === undefined) return pool
-    await pool.stop()
-    return unconfined(why)
-  }
-  return unconfined(confined.why)
-}
-
-async function plainSandboxes(
-  components: { readonly log: Logger; readonly clock: Clock },
-  { program, folder, limits }: Omit<SupervisedSandboxesInit, 'contentFolder'>,
-  why: string,
-): Promise<Sandboxes | { readonly why: string }> {
-  const args = ['plain', `${frameMaxBytes(limits)}`, `${limits.printedBytes}`, folder]
-  const start = () => startSupervisor(components, { program, args })
-  const supervisor = await start()
-  return 'why' in supervisor
-    ? { why }
-    : new SupervisedSandboxes({ ...components, start, supervisor }, { limits, folder, why })
+  const store = () => (contentFolder === undefined ? [] : [realpathSync(contentFolder)]) // The supervisor changes its root.
+  const confined = await startWith(() => ['namespaces', ...bounds, ...store(), ...entries], { folder: undefined })
+  const why = 'why' in confined ? confined.why : await confined.whyUnreachable()
+  if (why === undefined) return confined
+  if (!('why' in confined)) await confined.stop()
+  if (root !== undefined) return { why }
+  const plain = await startWith(() => ['plain', `${frameMaxBytes(limits)}`, `${printedBytes}`, folder], { folder, why })
+  return 'why' in plain ? { why } : plain
 }
 
 interface SupervisedSandboxesComponents {
@@ -101,8 +89,7 @@ class SupervisedSandboxes implements Sandboxes {
   readonly takesTrees: boolean
   readonly #components: SupervisedSandboxesComponents
   readonly #init: PoolInit
-  readonly #exposed = new Set<string>()
-  readonly #masked = new Set<string>()
+  readonly #changes = { expose: new Set<string>(), mask: new Set<string>() }
   readonly #free: number[] = Array.from({ length: SANDBOXES_MAX }, (_, index) => SANDBOXES_MAX - 1 - index)
   readonly #spare: Promise<Waiting>[] = []
   #supervisor: Promise<Supervisor>
@@ -118,44 +105,37 @@ class SupervisedSandboxes implements Sandboxes {
     this.#components = components
     this.#init = init
     this.#supervisor = Promise.resolve(components.supervisor)
-    this.takesTrees = components.supervisor.takesTrees
-    const { restrictsFiles } = components.supervisor
+    const { takesTrees, restrictsFiles } = components.supervisor.capabilities
+    this.takesTrees = takesTrees
     this.sandbox =
       init.folder === undefined ? { kind: 'namespaces' } : { kind: 'none', why: init.why ?? 'unknown', restrictsFiles }
     this.#refill()
   }
 
   /** Checks that the node can reach a confined sandbox's files, and returns the reason if not. */
-  async whyUnreachable(): Promise<string | undefined> {
-    try {
-      const sandbox = await this.take()
-      sandbox.discard()
-      return undefined
-    } catch (error) {
-      return error instanceof Error ? error.message : String(error)
-    }
+  whyUnreachable(): Promise<string | undefined> {
+    return this.take().then((sandbox) => void sandbox.discard(), messageOf)
   }
 
   expose(folder: string): void {
-    if (this.#exposed.has(folder)) return
-    this.#exposed.add(folder)
-    this.#generation += 1
-    void this.#supervisor.then(
-      (supervisor) => supervisor.expose(folder),
-      () => undefined, // The next supervisor gets it at startup.
-    )
+    this.#changeView('expose', folder)
   }
 
   mask(folder: string): boolean {
-    if (this.#masked.has(folder)) return true
-    if (!this.#components.supervisor.canMask || this.#masked.size === MASKED_MAX) return false
-    this.#masked.add(folder)
+    const { mask } = this.#changes
+    const isPossible = mask.has(folder) || (this.#components.supervisor.capabilities.canMask && mask.size < MASKED_MAX)
+    if (isPossible) this.#changeView('mask', folder)
+    return isPossible
+  }
+
+  #changeView(change: 'expose' | 'mask', folder: string): void {
+    if (this.#changes[change].has(folder)) return
+    this.#changes[change].add(folder)
     this.#generation += 1
     void this.#supervisor.then(
-      (supervisor) => supervisor.mask(folder),
-      () => undefined,
+      (supervisor) => supervisor.changeView(change, folder),
+      () => undefined, // The next supervisor gets it at startup.
     )
-    return true
   }
 
   async take(which: 'any' | 'new' = 'any'): Promise<Sandbox> {
@@ -220,8 +200,8 @@ class SupervisedSandboxes implements Sandboxes {
     this.#generation += 1
     this.#supervisor = this.#components.start().then((started) => {
       if ('why' in started) throw lost(started.why)
-      for (const folder of this.#exposed) started.expose(folder)
-      for (const folder of this.#masked) started.mask(folder)
+      for (const folder of this.#changes.expose) started.changeView('expose', folder)
+      for (const folder of this.#changes.mask) started.changeView('mask', folder)
       return started
     })
     this.#supervisor.catch(() => undefined) // Callers that await it get the error.
@@ -246,16 +226,9 @@ class SupervisedSandboxes implements Sandboxes {
   }
 
   #sandbox(supervisor: Supervisor, { number, pid }: Waiting, spare: boolean): Sandbox {
-    const { limits, folder } = this.#init
+    const onFree = () => this.#giveBack(number)
     try {
-      const sandbox = supervisedSandbox(supervisor, {
-        number,
-        pid,
-        spare,
-        limits,
-        folder,
-        onFree: () => this.#giveBack(number),
-      })
+      const sandbox = supervisedSandbox(supervisor, { ...this.#init, number, pid, spare, onFree })
       return {
         ...sandbox,
         run: (command, signal) => sandbox.run(command, signal).catch((error) => this.#failed(error)),
@@ -275,11 +248,7 @@ class SupervisedSandboxes implements Sandboxes {
   /** Refills the spares after a compile's result has been sent, so that no compile waits for that. */
   #giveBack(number: number): void {
     this.#free.push(number)
-    const { clock } = this.#components
-    void clock.sleep(REFILL_DELAY_MS, this.#stopping.signal).then(
-      () => this.#refill(),
-      () => undefined, // Stopped.
-    )
+    void pause(this.#components.clock, REFILL_DELAY_MS, this.#stopping.signal).then(() => this.#refill())
   }
 
   #refill(): void {

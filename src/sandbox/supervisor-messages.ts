@@ -13,32 +13,28 @@ export const SANDBOXES_MAX = 1024
 const READY_TREES = 1
 const READY_MASKS = 2
 const READY_LANDLOCK = 4
-const HEADER_BYTES = 16
 const RUN_HEADER_BYTES = 56
 const REPORT_BYTES = 64
 
 export function encodeCommand(
   command: keyof typeof COMMANDS,
   sandbox: number,
-  strings: readonly string[] = [],
+  body: Uint8Array = new Uint8Array(),
+  pool = 0,
 ): Buffer {
-  return frame(command, sandbox, encodeStrings(strings))
+  return Buffer.concat([encodeIntegers([body.length, COMMANDS[command], sandbox, pool]), body])
+}
+
+function encodeIntegers(values: readonly number[]): Buffer {
+  const bytes = Buffer.alloc(4 * values.length)
+  for (const [index, value] of values.entries()) bytes.writeUInt32LE(value, 4 * index)
+  return bytes
 }
 
 /** What a new sandbox does with a pool: the body of COMMAND_PREPARE. */
 export interface ViewCommand {
   readonly pool: number
   readonly list: readonly string[]
-}
-
-export function encodePoolCommand(
-  command: 'prepare' | 'closePool',
-  sandbox: number,
-  { pool, list }: ViewCommand,
-): Buffer {
-  const encoded = encodeCommand(command, sandbox, list)
-  encoded.writeUInt32LE(pool, 12)
-  return encoded
 }
 
 /** Encodes NUL-terminated strings. */
@@ -57,32 +53,14 @@ export function encodeRun(sandbox: number, command: RunCommand, limits: RunLimit
   header.writeBigUInt64LE(BigInt(limits.memoryBytes), 0)
   header.writeBigUInt64LE(BigInt(limits.fileBytes), 8)
   const { wallMs, cpuSeconds, processes, openFiles } = limits
-  const small = [
-    wallMs,
-    cpuSeconds,
-    processes,
-    openFiles,
-    argv.length,
-    env.length,
-    ...[placing, spare, isObserved].map(Number),
-  ]
-  small.forEach((value, index) => {
-    header.writeUInt32LE(value, 16 + 4 * index)
-  })
-  return frame('run', sandbox, Buffer.concat([header, encodeStrings([cwd, ...argv, ...env])]))
+  const flags = [placing, spare, isObserved].map(Number)
+  header.set(encodeIntegers([wallMs, cpuSeconds, processes, openFiles, argv.length, env.length, ...flags]), 16)
+  return encodeCommand('run', sandbox, Buffer.concat([header, encodeStrings([cwd, ...argv, ...env])]))
 }
 
 /** The largest frame body that the supervisor accepts, passed to it as an argument. */
 export function frameMaxBytes({ argumentBytes }: Pick<RunLimits, 'argumentBytes'>): number {
   return RUN_HEADER_BYTES + argumentBytes
-}
-
-function frame(command: keyof typeof COMMANDS, sandbox: number, body: Uint8Array): Buffer {
-  const header = Buffer.alloc(HEADER_BYTES)
-  header.writeUInt32LE(body.length, 0)
-  header.writeUInt32LE(COMMANDS[command], 4)
-  header.writeUInt32LE(sandbox, 8)
-  return Buffer.concat([header, body])
 }
 
 /** Descriptions for `enum step`: what the supervisor was doing when a system call failed. */
@@ -129,7 +107,7 @@ export interface Capabilities {
 }
 
 export type SupervisorReport =
-  | ({ readonly report: 'ready'; readonly failure: SupervisorFailure | undefined } & Capabilities)
+  | { readonly report: 'ready'; readonly failure: SupervisorFailure | undefined; readonly capabilities: Capabilities }
   | { readonly report: 'prepared'; readonly sandbox: number; readonly pid: number }
   | { readonly report: 'failed'; readonly sandbox: number; readonly failure: SupervisorFailure }
   | {
@@ -154,10 +132,13 @@ export function decodeReport(
   )
   const failure = outcome === 3 ? { step: STEPS[step] ?? `step ${step}`, errno: value } : undefined
   if (kind === 1) {
-    const capabilities = failure === undefined ? value : 0
-    const [takesTrees, canMask] = [(capabilities & READY_TREES) !== 0, (capabilities & READY_MASKS) !== 0]
-    const restrictsFiles = (capabilities & READY_LANDLOCK) !== 0
-    return { report: { report: 'ready', failure, takesTrees, canMask, restrictsFiles }, length: REPORT_BYTES }
+    const has = (flag: number) => failure === undefined && (value & flag) !== 0
+    const capabilities = {
+      takesTrees: has(READY_TREES),
+      canMask: has(READY_MASKS),
+      restrictsFiles: has(READY_LANDLOCK),
+    }
+    return { report: { report: 'ready', failure, capabilities }, length: REPORT_BYTES }
   }
   if (failure !== undefined) return { report: { report: 'failed', sandbox, failure }, length: REPORT_BYTES }
   if (kind === 2) return { report: { report: 'prepared', sandbox, pid: value }, length: REPORT_BYTES }

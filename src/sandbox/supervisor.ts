@@ -11,31 +11,14 @@ import {
   decodeReport,
   describeFailure,
   encodeCommand,
-  encodePoolCommand,
   encodeRun,
+  encodeStrings,
   type RunCommand,
   type SupervisorReport,
   type ViewCommand,
 } from './supervisor-messages.ts'
 
 export type SandboxReport = Exclude<SupervisorReport, { report: 'ready' }>
-
-/** The node's handle on the native supervisor process. It is not reused once lost. */
-export interface Supervisor extends Capabilities {
-  readonly lost: boolean
-  /** Resolves with the report, or undefined if the sandbox or the supervisor is lost. */
-  prepare(sandbox: number, view?: ViewCommand): Promise<SandboxReport | undefined>
-  run(sandbox: number, command: RunCommand, limits: RunLimits): Promise<SandboxReport | undefined>
-  kill(sandbox: number): void
-  expose(folder: string): void
-  mask(folder: string): void
-  /** Frees a pool, which no sandbox may be using. */
-  closePool(pool: number): void
-  /** Stops the supervisor as soon as it is idle. */
-  retire(): void
-  /** Stops the supervisor and all its sandboxes, and resolves when it has exited. */
-  stop(): Promise<void>
-}
 
 /** Starts the supervisor in the mode that `args` select. Resolves with the reason if that fails. */
 export async function startSupervisor(
@@ -51,15 +34,17 @@ export async function startSupervisor(
     windowsHide: true,
   })
   lowerPriority(child)
-  const supervisor = new SupervisorProcess(child, log)
-  const why = await supervisor.ready
+  const supervisor = new Supervisor(child, log)
+  const why = await supervisor.ready.promise
   if (why !== undefined) return { why }
   if (child.pid !== undefined) await moveToBackgroundScope({ clock, log }, child.pid)
   return supervisor
 }
 
-class SupervisorProcess implements Supervisor {
-  readonly ready: Promise<string | undefined>
+/** The node's handle on the native supervisor process. It is not reused once lost. */
+export class Supervisor {
+  /** Resolves once it has started, with the reason if that has failed. */
+  readonly ready = Promise.withResolvers<string | undefined>()
   readonly #child: ChildProcessByStdio<Writable, Readable, null>
   readonly #waiting = new Map<number, (report: SandboxReport | undefined) => void>()
   readonly #gone: Promise<void>
@@ -68,17 +53,11 @@ class SupervisorProcess implements Supervisor {
   #received: Buffer = Buffer.alloc(0)
   #stopping = false
   #retired = false
-  #onReady: (why: string | undefined) => void = () => undefined
   lost = false
-  takesTrees = false
-  canMask = false
-  restrictsFiles = false
+  capabilities: Capabilities = { takesTrees: false, canMask: false, restrictsFiles: false }
 
   constructor(child: ChildProcessByStdio<Writable, Readable, null>, log: Logger) {
     this.#child = child
-    this.ready = new Promise((resolve) => {
-      this.#onReady = resolve
-    })
     child.stdout.on('data', (bytes: Buffer) => this.#onBytes(bytes))
     child.stdin.on('error', () => undefined) // The 'close' handler reports the loss.
     this.#gone = new Promise((resolve) => {
@@ -90,9 +69,10 @@ class SupervisorProcess implements Supervisor {
     })
   }
 
+  /** Resolves with the report, or undefined if the sandbox or the supervisor is lost. So does `run`. */
   prepare(sandbox: number, view?: ViewCommand): Promise<SandboxReport | undefined> {
     this.#lostSandboxes.delete(sandbox)
-    return this.#ask(sandbox, view ? encodePoolCommand('prepare', sandbox, view) : encodeCommand('prepare', sandbox))
+    return this.#ask(sandbox, encodeCommand('prepare', sandbox, view && encodeStrings(view.list), view?.pool))
   }
 
   run(sandbox: number, command: RunCommand, limits: RunLimits): Promise<SandboxReport | undefined> {
@@ -104,23 +84,23 @@ class SupervisorProcess implements Supervisor {
     this.#child.stdin.write(encodeCommand('kill', sandbox))
   }
 
-  expose(folder: string): void {
-    this.#child.stdin.write(encodeCommand('expose', 0, [folder]))
+  /** Exposes or masks a host directory in future sandboxes. */
+  changeView(change: 'expose' | 'mask', folder: string): void {
+    this.#child.stdin.write(encodeCommand(change, 0, encodeStrings([folder])))
   }
 
-  mask(folder: string): void {
-    this.#child.stdin.write(encodeCommand('mask', 0, [folder]))
-  }
-
+  /** Frees a pool, which no sandbox may be using. */
   closePool(pool: number): void {
-    this.#child.stdin.write(encodePoolCommand('closePool', 0, { pool, list: [] }))
+    this.#child.stdin.write(encodeCommand('closePool', 0, undefined, pool))
   }
 
+  /** Stops the supervisor as soon as it is idle. */
   retire(): void {
     this.#retired = true
     if (this.#waiting.size === 0) void this.stop()
   }
 
+  /** Stops the supervisor and all its sandboxes, and resolves when it has exited. */
   async stop(): Promise<void> {
     this.#stopping = true
     this.#child.stdin.end() // The supervisor kills its sandboxes and exits.
@@ -145,10 +125,8 @@ class SupervisorProcess implements Supervisor {
 
   #onReport(report: SupervisorReport): void {
     if (report.report === 'ready') {
-      this.takesTrees = report.takesTrees
-      this.canMask = report.canMask
-      this.restrictsFiles = report.restrictsFiles
-      this.#onReady(report.failure && describeFailure(report.failure))
+      this.capabilities = report.capabilities
+      this.ready.resolve(report.failure && describeFailure(report.failure))
       return
     }
     const resolve = this.#waiting.get(report.sandbox)
@@ -160,7 +138,7 @@ class SupervisorProcess implements Supervisor {
 
   #lose(why: string): void {
     this.lost = true
-    this.#onReady(why)
+    this.ready.resolve(why)
     for (const resolve of this.#waiting.values()) resolve(undefined)
     this.#waiting.clear()
   }
