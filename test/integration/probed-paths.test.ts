@@ -30,7 +30,7 @@ import { NativeTuning } from '../../src/tools/cc/toolchain/native-tuning.ts'
 import { withoutIdlePrefixes } from '../../src/tools/cc/toolchain/program-prefixes.ts'
 import { withoutSpecsFiles } from '../../src/tools/cc/toolchain/specs-files.ts'
 import { parseNvccCommand } from '../../src/tools/nvcc/nvcc-command.ts'
-import { NvccQueries } from '../../src/tools/nvcc/nvcc-queries.ts'
+import { askForDryRun } from '../../src/tools/nvcc/nvcc-queries.ts'
 import type { ObservedCommand } from '../../src/tools/shared/observed/observed-command.ts'
 import { filesSettle } from '../lab/file-time.ts'
 import { programsMissing } from '../lab/support.ts'
@@ -114,8 +114,8 @@ const KINDS: Readonly<Record<string, (components: ReturnType<typeof setUp>) => (
   nvcc(components) {
     const command = parseNvccCommand(['-c', 'a.cu'], { env, read: () => undefined })
     assert('modes' in command)
-    const queries = new NvccQueries({ ...components, scratchFolder: root })
-    return () => queries.dryRun(asCall(NVCC), {} as AnyToolchain, command, [])
+    const checked = { toolchain: {} as AnyToolchain, command, keyed: [] }
+    return () => askForDryRun({ ...components, scratchFolder: root }, asCall(NVCC), checked)
   },
 }
 

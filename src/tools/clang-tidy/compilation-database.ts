@@ -1,5 +1,6 @@
 import { basename, dirname, isAbsolute, resolve } from 'node:path'
-import { added, fields, list, text } from '../../base/data/shape.ts'
+import { added, fields, list, type Shaped, text } from '../../base/data/shape.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import type { FileStat } from '../../base/files/sync-files.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 
@@ -40,8 +41,8 @@ export function findDatabase(table: PathTable, folder: string): CompilationDatab
 const INDEX = {
   keptMax: 8,
   of(bytes: Buffer) {
-    const entries = parseDatabase(bytes)
-    if (entries === undefined) return undefined
+    const entries: unknown = ifThere(() => JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)))
+    if (!Array.isArray(entries) || !entries.every(isEntry)) return undefined // clang-tidy reports that itself.
     const bySource = Map.groupBy(entries, ({ directory, file }) => resolve(directory, file))
     return { sources: [...bySource.keys()], bySource, byName: Map.groupBy(bySource.keys(), (path) => basename(path)) }
   },
@@ -54,12 +55,6 @@ function areOneFile(table: PathTable, ...paths: readonly [string, string]): bool
   return one !== undefined && other !== undefined && one.ino === other.ino && one.dev === other.dev
 }
 
-interface StoredEntry extends Omit<DatabaseEntry, 'arguments'> {
-  readonly command?: string | undefined
-  readonly arguments?: readonly string[] | undefined
-  readonly output?: string | undefined
-}
-
 const STORED = {
   directory: text,
   file: text,
@@ -67,21 +62,13 @@ const STORED = {
   arguments: added(list(text, Number.POSITIVE_INFINITY)),
   output: added(text),
 }
-const hasFields = fields<StoredEntry>(STORED)
+const hasFields = fields(STORED)
+type StoredEntry = Shaped<typeof hasFields>
 
 /** clang rejects the whole database if one entry has an unknown key or no command. */
 function isEntry(value: unknown): value is StoredEntry {
   if (!hasFields(value) || !isAbsolute(value.directory)) return false
   return Object.keys(value).every((key) => key in STORED) && (value.command ?? value.arguments) !== undefined
-}
-
-function parseDatabase(bytes: Uint8Array): readonly StoredEntry[] | undefined {
-  try {
-    const value: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes))
-    return Array.isArray(value) && value.every(isEntry) ? value : undefined
-  } catch {
-    return undefined // clang-tidy reports that itself.
-  }
 }
 
 function withArguments({ directory, file, command = '', arguments: given }: StoredEntry): DatabaseEntry {

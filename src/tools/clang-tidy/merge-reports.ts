@@ -137,11 +137,7 @@ function keepsFixes(
       const { absoluteFile, offset, title, ranges, lostFix } = finding
       // The ranges of a dropped fix are not exported, so it may differ in each source.
       const key = JSON.stringify([absoluteFile, offset, title, lostFix ? source : ranges])
-      const variant = variants.getOrInsertComputed(key, () => ({
-        finding,
-        sources: new Set<number>(),
-        isKept: kept.has(finding),
-      }))
+      const variant = variants.getOrInsert(key, { finding, sources: new Set(), isKept: kept.has(finding) })
       variant.sources.add(source)
       hasOtherFixes ||= !variant.isKept
     }

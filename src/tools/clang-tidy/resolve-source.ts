@@ -4,14 +4,11 @@ import { inFolder } from '../../base/paths/file-name.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { Toolchain } from '../../toolchain/toolchain.ts'
 import { expandResponseFiles } from '../cc/calls/response-file.ts'
-import type { CcComponents } from '../cc/components.ts'
 import { type CompilationDatabase, findDatabase } from './compilation-database.ts'
 import { compileOf, type TidyAction, type TidyCompile } from './tidy-action.ts'
 import type { TidyCommand } from './tidy-command.ts'
 import type { TidyConfig } from './tidy-config.ts'
-import { configOf, type TidyQueriesComponents } from './tidy-queries.ts'
-
-export type TidyComponents = CcComponents & TidyQueriesComponents
+import { configOf, type TidyComponents } from './tidy-queries.ts'
 
 /** What clang-tidy will do for one source of a call. */
 export interface ResolvedSource {
@@ -63,10 +60,7 @@ export async function resolveFiles(
   command: TidyCommand,
 ): Promise<readonly CheckedFile[] | LocalReason> {
   const { files } = components
-  const {
-    hello: { cwd },
-    env,
-  } = call
+  const { cwd } = call.hello
   const { options, sources } = command
   const resolved = new Map<string, ResolvedSource>()
   for (const source of sources) {
@@ -89,7 +83,9 @@ export async function resolveFiles(
     if (config === undefined) return 'tidy-config'
     models ??= database.sources
       .flatMap(database.entriesOf)
-      .map((entry) => compileOf({ options, source: entry.file, entry }, { toolchain, config, cwd, env }, files))
+      .map((entry) =>
+        compileOf({ options, source: entry.file, entry }, { toolchain, config, cwd, env: call.env }, files),
+      )
     if (!models.every((compile) => typeof compile === 'object')) return 'no-database-entry'
     checked.push({ action: { source }, config, database, compiles: models })
   }

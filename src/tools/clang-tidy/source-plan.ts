@@ -24,11 +24,11 @@ import { actionOf, type PackedTree } from '../cc/plans/tree-packer.ts'
 import { refusedByWorkers } from '../cc/plans/worker-limits.ts'
 import { pathsAbove } from '../cc/trees/frontend.ts'
 import { DATABASE_NAME } from './compilation-database.ts'
-import { type ResolvedSource, resolveSource, type TidyComponents } from './resolve-source.ts'
+import { type ResolvedSource, resolveSource } from './resolve-source.ts'
 import { configuredPath, requestArgs, TIDY_VARIABLES } from './tidy-action.ts'
 import { parseTidyCommand, valuesOf } from './tidy-command.ts'
 import { CONFIG_NAME, STYLE_NAMES } from './tidy-config.ts'
-import { frontendOf } from './tidy-queries.ts'
+import { frontendOf, type TidyComponents } from './tidy-queries.ts'
 import { decodeReport, isClean, isRepeatable } from './tidy-report.ts'
 
 const TOOL = 'clang-tidy'
@@ -187,10 +187,8 @@ function cachingPlan(components: TidyComponents, call: Call, { key, tree, databa
       if (path.includes(',')) return launcher.run(request)
       launcher.temporary(path)
       // clang-tidy drops all options that begin with `-M`.
-      const child = await launcher.run({
-        ...request,
-        argv: request.argv.toSpliced(1, 0, `--extra-arg=-Wp,-MD,${path}`),
-      })
+      const argv = request.argv.toSpliced(1, 0, `--extra-arg=-Wp,-MD,${path}`)
+      const child = await launcher.run({ ...request, argv })
       if (child !== undefined && asBuffer(child.stdout).includes(basename(path))) return launcher.run(request)
       listed = filesOfRule(files.read(path, PRINTED_MAX_BYTES))
       return child

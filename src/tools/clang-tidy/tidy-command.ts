@@ -12,26 +12,10 @@ export interface TidyCommand {
   readonly flags: readonly string[] | undefined
 }
 
-/** The option allowlist. Clients and workers both apply it. */
-const OPTIONS: ReadonlyMap<string, 'switch' | 'value'> = new Map([
-  ['allow-enabling-analyzer-alpha-checkers', 'switch'],
-  ['allow-no-checks', 'switch'],
-  ['checks', 'value'],
-  ['config', 'value'],
-  ['config-file', 'value'],
-  ['exclude-header-filter', 'value'],
-  ['export-fixes', 'value'],
-  ['extra-arg', 'value'],
-  ['extra-arg-before', 'value'],
-  ['format-style', 'value'],
-  ['header-filter', 'value'],
-  ['line-filter', 'value'],
-  ['p', 'value'],
-  ['quiet', 'switch'],
-  ['system-headers', 'switch'],
-  ['use-color', 'switch'],
-  ['warnings-as-errors', 'value'],
-])
+// The option allowlist. Clients and workers both apply it.
+const SWITCHES = ['allow-enabling-analyzer-alpha-checkers', 'allow-no-checks', 'quiet', 'system-headers', 'use-color']
+const WITH_VALUE = `checks config config-file exclude-header-filter export-fixes extra-arg extra-arg-before format-style
+  header-filter line-filter p warnings-as-errors`.split(/\s+/)
 
 /** Options with which clang-tidy prints something about itself and checks no source. */
 const QUERY = /^(?:h|help.*|version|list-checks|(?:dump|explain|verify)-config)$/
@@ -49,10 +33,11 @@ export function parseTidyCommand(args: readonly string[]): TidyCommand | LocalRe
       continue
     }
     const [, name = '', given] = /^--?([^=]*)(?:=(.*))?$/s.exec(arg) ?? []
-    const kind = OPTIONS.get(name)
-    if (kind === undefined) return QUERY.test(name) ? 'not-a-compile' : name === 'load' ? 'plugin' : 'unknown-option'
-    const value = kind === 'value' ? (given ?? own.next().value) : given
-    if (value === undefined && kind === 'value') return 'unknown-option'
+    const takesValue = WITH_VALUE.includes(name)
+    if (!takesValue && !SWITCHES.includes(name))
+      return QUERY.test(name) ? 'not-a-compile' : name === 'load' ? 'plugin' : 'unknown-option'
+    const value = takesValue ? (given ?? own.next().value) : given
+    if (value === undefined && takesValue) return 'unknown-option'
     options.push(value === undefined ? `--${name}` : `--${name}=${value}`)
   }
   if (sources.length === 0 || sources.includes('')) return 'no-source'

@@ -17,29 +17,14 @@ export const CONFIG_NAME = '.clang-tidy'
 export const STYLE_NAMES: readonly string[] = ['.clang-format', '_clang-format']
 
 /** The allowlist of configuration keys. Any other key may change which files are read. Clients and workers both apply it. */
-const KEYS: ReadonlySet<string> = new Set([
-  'AnalyzeTemporaryDtors',
-  'CheckOptions',
-  'Checks',
-  'ExcludeHeaderFilterRegex',
-  'ExtraArgs',
-  'ExtraArgsBefore',
-  'FormatStyle',
-  'HeaderFileExtensions',
-  'HeaderFilterRegex',
-  'ImplementationFileExtensions',
-  'InheritParentConfig',
-  'RemovedArgs',
-  'SystemHeaders',
-  'UseColor',
-  'User',
-  'WarningsAsErrors',
-])
+const KEYS = `AnalyzeTemporaryDtors CheckOptions Checks ExcludeHeaderFilterRegex ExtraArgs ExtraArgsBefore FormatStyle
+  HeaderFileExtensions HeaderFilterRegex ImplementationFileExtensions InheritParentConfig RemovedArgs SystemHeaders UseColor
+  User WarningsAsErrors`.split(/\s+/)
 
 /** Parses what `configArgs` print. Undefined if it has an unknown key, or an argument in a form that is not understood. */
 export function parseConfig(text: string): TidyConfig | undefined {
   const keys = text.match(/^[^\s:]+(?=:)/gm) ?? []
-  if (!text.startsWith('---') || !keys.every((key) => KEYS.has(key))) return undefined
+  if (!text.startsWith('---') || !keys.every((key) => KEYS.includes(key))) return undefined
   const [extraArgs, extraArgsBefore, removedArgs] = ['ExtraArgs', 'ExtraArgsBefore', 'RemovedArgs'].map((key) =>
     listAt(text, key),
   )

@@ -14,17 +14,14 @@ import { LLVM_LIBRARIES } from '../cc/toolchain/toolchain-parts.ts'
 /** Checks that every version of clang-tidy has. With this option it reads no `.clang-tidy`. */
 export const TIDY_PROBE_CONFIG = '--config={Checks: "-*,readability-*"}'
 
+/** The findings name their directory. */
+const LOCATION = /(?:File|FilePath|Directory): .*/g
+
 export const TIDY_TOOLCHAINS: ToolchainKind = {
   identify: identifyClangTidy,
   ...probesInC(
     (options) => [TIDY_PROBE_CONFIG, '--export-fixes=probe.o', 'probe.c', '--', ...options],
-    // The findings name their directory.
-    (findings) =>
-      sha256(
-        asBuffer(findings)
-          .toString('latin1')
-          .replace(/(?:File|FilePath|Directory): .*/g, ''),
-      ),
+    (findings) => sha256(asBuffer(findings).toString('latin1').replace(LOCATION, '')),
   ),
 }
 
@@ -49,13 +46,7 @@ async function identifyClangTidy(
     lines.push(`${file.path === driver ? 'driver' : basename(file.path)} ${await digestOfFile(table, file)}`)
   const identity = lines.join('\n')
   const id = sha256(identity) as ToolchainId
-  const toolchain = {
-    id,
-    family: 'clang',
-    version: `clang-tidy ${number}`,
-    versionScheme: 'llvm',
-    target,
-    driver,
-  } as const
+  const version = `clang-tidy ${number}`
+  const toolchain = { id, family: 'clang', version, versionScheme: 'llvm', target, driver } as const
   return { toolchain, identity, files, absent: preferredLibraries(driver, libraries), configFolders: [], fromPath: [] }
 }

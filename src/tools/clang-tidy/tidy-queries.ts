@@ -4,12 +4,14 @@ import { isDeepStrictEqual } from 'node:util'
 import { absolutePath, isDevice } from '../../base/paths/file-name.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 import { listConfigFolder } from '../../toolchain/config-folders.ts'
-import type { Queries, RunQuery } from '../../toolchain/queries.ts'
+import type { RunQuery } from '../../toolchain/queries.ts'
 import { inScratchFolder } from '../../toolchain/scratch-folder.ts'
 import type { Toolchain } from '../../toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../toolchain/toolchain-process.ts'
+import type { CcComponents } from '../cc/components.ts'
 import { reportedConfigFolders } from '../cc/toolchain/clang-configuration.ts'
 import { type Frontend, pathsAbove } from '../cc/trees/frontend.ts'
+import type { ClientHost } from '../host.ts'
 import { DATABASE_NAME } from './compilation-database.ts'
 import { type MergeInit, mergeReports } from './merge-reports.ts'
 import { configArgs, configuredPath, type TidyAction, type TidyCompile } from './tidy-action.ts'
@@ -18,40 +20,32 @@ import { CONFIG_NAME, namesAnalyzerFiles, parseConfig, type TidyConfig } from '.
 import { TIDY_PROBE_CONFIG } from './tidy-identity.ts'
 import { reportOf } from './tidy-report.ts'
 
-export interface TidyQueriesComponents {
-  readonly queries: Queries
-  readonly table: PathTable
-  readonly processes: ToolchainProcesses
-  readonly scratchFolder: string
-}
+// Asks this machine's clang-tidy what only it can tell.
+
+export type TidyComponents = CcComponents & Pick<ClientHost, 'processes' | 'scratchFolder'>
 
 type Program = Pick<Toolchain, 'id' | 'driver'>
 
+/** These queries run their own commands, and their inputs cover all that those read. */
+const BY_INPUTS = { dependsOn: 'nothing', argv: [] } as const
 const CONFIGS_MAX = 256
 const CONFIG_MAX_BYTES = 2 ** 20
 const TEXT = { of: (bytes: Buffer) => bytes.toString('latin1'), keptMax: CONFIGS_MAX }
 
-// Asks this machine's clang-tidy what only it can tell.
-
 /** The configuration of a source. Undefined unless it is understood, and that of the working directory as well. */
 export async function configOf(
-  components: TidyQueriesComponents,
+  components: TidyComponents,
   program: Program,
   action: TidyAction,
   cwd: string,
 ): Promise<TidyConfig | undefined> {
-  const ofDirectory = await parsedConfig(
-    components,
-    program,
-    { options: action.options, source: CONFIG_NAME, flags: [] },
-    cwd,
-  )
-  return ofDirectory && parsedConfig(components, program, action, cwd)
+  const inDirectory = { options: action.options, source: CONFIG_NAME, flags: [] }
+  return (await parsedConfig(components, program, inDirectory, cwd)) && parsedConfig(components, program, action, cwd)
 }
 
 /** Undefined if clang-tidy rejects the configuration or the options, or if they name further inputs. */
 async function parsedConfig(
-  components: TidyQueriesComponents,
+  components: TidyComponents,
   { id, driver }: Program,
   action: TidyAction,
   cwd: string,
@@ -65,7 +59,7 @@ async function parsedConfig(
     return isSound ? parseConfig(answer.stdout) : undefined
   }
   // Sources with the same configuration files share the answer.
-  return ask(components.queries, 'configuration', [id, before], parse)
+  return components.queries.ask({ ...BY_INPUTS, kind: 'clang-tidy configuration', inputs: [id, before], parse })
 }
 
 /** The options, and the contents of all files that the configuration may come from. */
@@ -85,7 +79,7 @@ function configTexts(table: PathTable, action: TidyAction, cwd: string): string 
 
 /** How the tree builder queries clang-tidy for a compile. Undefined if the compile has inputs that a tree cannot list. */
 export async function frontendOf(
-  components: TidyQueriesComponents,
+  components: TidyComponents,
   program: Program,
   { cwd, compiler }: TidyCompile,
   env: ReadonlyMap<string, string>,
@@ -98,7 +92,8 @@ export async function frontendOf(
     const answer = await processes.ask(['', '-v', '-x', 'c'], { cwd, env: { HOME: home } })
     return answer?.exitCode === 0 ? [...reportedConfigFolders(answer.stderr).values()] : undefined
   }
-  const reported = await ask(components.queries, 'directories', [program.id, compiler, home], parse)
+  const inputs = [program.id, compiler, home]
+  const reported = await components.queries.ask({ ...BY_INPUTS, kind: 'clang-tidy directories', inputs, parse })
   if (reported === undefined) return undefined
   // A search path is refused if one of clang's `.cfg` files was read, so it is queried again when there is a new one.
   const configFolders = [...reported, ...[dirname(compiler ?? program.driver)].filter(isAbsolute)].map(listConfigFolder)
@@ -107,7 +102,7 @@ export async function frontendOf(
 
 /** Answers queries for a compiler's search path by checking an empty source. It refuses all others. */
 function asCompiler(
-  { processes, scratchFolder }: TidyQueriesComponents,
+  { processes, scratchFolder }: TidyComponents,
   { driver }: Program,
   compiler: string | undefined,
 ): ToolchainProcesses {
@@ -126,25 +121,6 @@ function asCompiler(
   }
 }
 
-/** How the reports of several sources are merged for a call with these options. Undefined if they cannot be. */
-export async function mergingOf(
-  components: TidyQueriesComponents,
-  { id, driver }: Program,
-  options: readonly string[],
-): ReturnType<typeof probeMerging> {
-  const ofOutput = options.filter((option) => /^--(?:quiet|use-color)/.test(option))
-  return ask(components.queries, 'merging', [id, ...ofOutput], () => probeMerging(components, driver, ofOutput))
-}
-
-function ask<T>(
-  queries: Queries,
-  kind: string,
-  inputs: readonly unknown[],
-  parse: (run: RunQuery) => Promise<T>,
-): T | Promise<T> {
-  return queries.ask({ kind: `clang-tidy ${kind}`, inputs, dependsOn: 'nothing', argv: [], parse })
-}
-
 const BODY = '(int x) {\n  if (x) return 1;\n  return 0;\n}\n'
 /** They have a repeated finding, suppressed ones, fixes and errors, and are not named in the order of their findings. */
 const FILES = {
@@ -160,19 +136,20 @@ const OPTIONS = [
 ]
 
 /**
- * Tries whether `mergeReports` gives what this clang-tidy prints for two sources. `options` are those that change the
- * form of its output. Resolves to the way in which it does, or to undefined.
+ * How the reports of several sources are merged for a call with these options. It tries in which way `mergeReports` gives
+ * what this clang-tidy prints for two sources. Undefined if there is none.
  */
-function probeMerging(
-  { processes, scratchFolder }: TidyQueriesComponents,
-  program: string,
+export async function mergingOf(
+  { queries, processes, scratchFolder }: TidyComponents,
+  { id, driver }: Program,
   options: readonly string[],
 ): Promise<Pick<MergeInit, 'namesSources'> | undefined> {
-  return inScratchFolder(scratchFolder, async (cwd) => {
+  const ofOutput = options.filter((option) => /^--(?:quiet|use-color)/.test(option))
+  const probe = async (cwd: string) => {
     for (const [name, contents] of Object.entries(FILES)) await writeFile(join(cwd, name), contents)
     const sources = ['b.c', 'a.c'].map((name) => join(cwd, name))
     const run = async (checked: readonly string[]) => {
-      const answer = await processes.ask([program, ...OPTIONS, ...options, ...checked, '--'], { cwd, env: {} })
+      const answer = await processes.ask([driver, ...OPTIONS, ...ofOutput, ...checked, '--'], { cwd, env: {} })
       return answer && reportOf({ ...answer, stdout: Buffer.from(answer.stdout), stderr: Buffer.from(answer.stderr) })
     }
     const [whole, first, second] = await Promise.all([sources, ...sources.map((source) => [source])].map(run))
@@ -180,5 +157,7 @@ function probeMerging(
     return [{ namesSources: true }, { namesSources: false }].find((way) =>
       isDeepStrictEqual(mergeReports([first, second], { ...way, sources, mayRead: () => true }), whole),
     )
-  })
+  }
+  const parse = () => inScratchFolder(scratchFolder, probe)
+  return queries.ask({ ...BY_INPUTS, kind: 'clang-tidy merging', inputs: [id, ...ofOutput], parse })
 }

@@ -1,3 +1,5 @@
+import type { RunResult } from '../../action/runner.ts'
+import { parseJson } from '../../base/data/json.ts'
 import { count, fields, text } from '../../base/data/shape.ts'
 
 /**
@@ -16,11 +18,7 @@ export interface TidyReport {
   readonly fixes: string
 }
 
-export interface TidyRun {
-  readonly exitCode: number | undefined
-  readonly stdout: Uint8Array
-  readonly stderr: Uint8Array
-}
+type TidyRun = Pick<RunResult, 'exitCode' | 'stdout' | 'stderr'>
 
 /** The report of a run with `--export-fixes=-`. Undefined if clang-tidy crashed or was killed. */
 export function reportOf({ exitCode, stdout, stderr }: TidyRun): TidyReport | undefined {
@@ -62,12 +60,8 @@ export function encodeReport(report: TidyReport): Uint8Array {
 
 /** Undefined if the bytes are no report. */
 export function decodeReport(bytes: Uint8Array | undefined): TidyReport | undefined {
-  try {
-    const value: unknown = JSON.parse(Buffer.from(bytes ?? []).toString('latin1'))
-    return isReport(value) && value.exitCode <= 1 ? value : undefined
-  } catch {
-    return undefined
-  }
+  const value = parseJson(Buffer.from(bytes ?? []).toString('latin1'))
+  return isReport(value) && value.exitCode <= 1 ? value : undefined
 }
 
 const isReport = fields<TidyReport>({ exitCode: count, progress: text, findings: text, totals: text, fixes: text })

@@ -13,7 +13,7 @@ import { parseConfig } from './tidy-config.ts'
 import { encodeReport, isClean, reportOf } from './tidy-report.ts'
 
 /** Checks a request for clang-tidy as far as that is possible without its files. Undefined if it may run. */
-export function tidyRefusal(request: CompileRequest, { answersTo }: RunnableToolchain): WorkerRefusal | undefined {
+function tidyRefusal(request: CompileRequest, { answersTo }: RunnableToolchain): WorkerRefusal | undefined {
   const { args, env, input, outputs, format } = request
   const isAllowed = (variable: string) =>
     isShippedVariable(variable) || TIDY_VARIABLES.some((name) => variable.startsWith(`${name}=`))
@@ -28,7 +28,7 @@ const OWN_FOLDER = '/hybridgrid/clang-tidy'
 const OWN_NAMES = ['clang_tool', 'clang']
 
 /** Runs clang-tidy in the sandbox. Its report is the only output, and there is none after a crash or a compile error. */
-export async function runTidy(
+async function runTidy(
   { args, cwd, env: variables }: CompileRequest,
   { toolchain, runner, ended }: RunnableToolchain,
   placed: Pick<RunRequest, 'compiler' | 'files' | 'tree'>,

@@ -12,11 +12,11 @@ import { KEEPS_RIGHTS } from '../../protocols/launcher-messages.ts'
 import { expectedColours } from '../cc/diagnostics/terminal-colours.ts'
 import { includeOptions } from '../cc/includes/include-options.ts'
 import { mergeReports } from './merge-reports.ts'
-import { type CheckedFile, resolveFiles, type TidyComponents } from './resolve-source.ts'
+import { type CheckedFile, resolveFiles } from './resolve-source.ts'
 import { planSource, untouchedTidy } from './source-plan.ts'
 import { runArgs, type TidyCompile } from './tidy-action.ts'
 import { parseTidyCommand, type TidyCommand } from './tidy-command.ts'
-import { mergingOf } from './tidy-queries.ts'
+import { mergingOf, type TidyComponents } from './tidy-queries.ts'
 import { decodeReport, encodeReport, reportOf, type TidyReport } from './tidy-report.ts'
 
 /** A run takes seconds, so this many keep a mesh of a few machines busy. */
@@ -104,9 +104,8 @@ function areIndependent(sources: readonly CheckedFile[]): boolean {
     const included = includeOptions(invocation.options)
     const { quote, bracket, system, cxxSystem, after, forcedIncludes } = included
     const prefixed = [...included.prefixedBracket, ...included.prefixedSystem.map(({ path }) => path)]
-    return ![invocation.source, quote, bracket, system, cxxSystem, after, prefixed, forcedIncludes]
-      .flat()
-      .every(isAbsolute)
+    const paths = [invocation.source, quote, bracket, system, cxxSystem, after, prefixed, forcedIncludes].flat()
+    return !paths.every(isAbsolute)
   }
   const compiles = [...new Set(sources.map((source) => source.compiles))].flat()
   // Without caret lines, clang does not count its warnings.
@@ -138,11 +137,9 @@ async function endAsTidy(
   const bytes = (text: string) => Buffer.from(text, 'latin1')
   if (exportFixes !== undefined && report.fixes !== '')
     await launcher.write(exportFixes, 0o666 | KEEPS_RIGHTS, bytes(report.fixes))
-  const streams = [
-    ['stderr', report.progress],
-    ['stdout', report.findings],
-    ['stderr', report.totals],
-  ] as const
-  for (const [stream, text] of streams) if (text !== '') launcher.print(stream, bytes(text))
+  const print = (stream: 'stdout' | 'stderr', text: string) => text === '' || launcher.print(stream, bytes(text))
+  print('stderr', report.progress)
+  print('stdout', report.findings)
+  print('stderr', report.totals)
   return launcher.exit(report.exitCode)
 }

@@ -1,9 +1,7 @@
 import { ccComponents } from '../cc/make-components.ts'
 import type { ToolDefinition } from '../definition.ts'
-import { nvccPaths } from './named-paths.ts'
-import { NvccQueries } from './nvcc-queries.ts'
 import { describeNvcc, nvccTool } from './nvcc-tool.ts'
-import { StepRedirection } from './steps/step-redirection.ts'
+import { nvccPaths } from './options.ts'
 import { nvccRules } from './steps/step-rules.ts'
 import { NVCC_TOOLCHAINS } from './toolkit.ts'
 
@@ -12,8 +10,7 @@ export const NVCC: ToolDefinition = {
   guessedExtensions: ['cu'],
   toolchains: NVCC_TOOLCHAINS,
   client(host) {
-    const components = { ...ccComponents(host), nvccQueries: new NvccQueries(host) }
-    const tool = nvccTool(components, new StepRedirection(components, host))
+    const tool = nvccTool(ccComponents(host))
     return { toolFor: () => tool }
   },
   describe: describeNvcc,

@@ -1,5 +1,5 @@
-import type { LocalReason } from '../../action/local-reason.ts'
 import { baseName, STDOUT_NAME, withSuffix } from '../../base/paths/file-name.ts'
+import type { Untouched } from '../../contract/tool.ts'
 import { type Argument, FILE_NAME, type Role, readArguments } from './options.ts'
 import { shellWords } from './shell-words.ts'
 
@@ -34,10 +34,7 @@ interface OptionsFile {
 }
 
 /** Why a call runs untouched. */
-export interface Refusal {
-  readonly reason: LocalReason
-  readonly cause?: string | undefined
-}
+export type Refusal = Pick<Untouched, 'reason' | 'cause'>
 
 export interface CommandContext {
   readonly env: ReadonlyMap<string, string>
@@ -129,15 +126,8 @@ function firstConflict([first, ...others]: readonly Argument[]): Argument | unde
 /** nvcc's own `-fdevice-` options write files. */
 const OF_HOST_COMPILER = /^-(?:f(?!device-)|[Wmg]|O[a-z]|pthread$|pedantic|pipe$)/
 const SINGLE_ROLES: readonly Role[] = ['output', 'dependencies', 'dependency-file', 'language', 'device-code', 'lists']
-const ABOUT_OUTPUTS: readonly (Role | undefined)[] = [
-  'compiles',
-  'device-code',
-  'lists',
-  'output',
-  'dependencies',
-  'dependency-file',
-  'dependency-format',
-]
+const MODES = ['compiles', 'device-code', 'lists'] as const
+const ABOUT_OUTPUTS: readonly Role[] = [...MODES, 'output', 'dependencies', 'dependency-file', 'dependency-format']
 const FLAG_VARIABLES = ['NVCC_PREPEND_FLAGS', 'NVCC_APPEND_FLAGS']
 
 /** The arguments from variables and options files. A file that names another is not followed. */
@@ -178,5 +168,5 @@ function isInput({ words: [word = ''] }: Argument): boolean {
 }
 
 function isOption(argument: Argument): boolean {
-  return !isInput(argument) && !ABOUT_OUTPUTS.includes(argument.option?.role)
+  return !isInput(argument) && !ABOUT_OUTPUTS.some((role) => role === argument.option?.role)
 }

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path'
 import { bytesOf } from '../../base/data/content.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { subjectOf } from '../../base/programs/tool-names.ts'
@@ -5,7 +6,7 @@ import { whyNotStored } from '../../cache/cacheable.ts'
 import { InputCheck } from '../../cache/inputs/input-check.ts'
 import type { FoundElsewhere } from '../../cache/previous-actions.ts'
 import { UNPROVEN, uncachedFor } from '../../cache/uncached.ts'
-import type { CachingPlan } from '../../contract/action.ts'
+import type { CachingPlan, Redirected } from '../../contract/action.ts'
 import type { Described, Planned, Tool, Untouched } from '../../contract/tool.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import { leaveToCompiler } from '../../execution/planning/delivery.ts'
@@ -13,21 +14,24 @@ import { type CostSample, sizeOf } from '../../scheduler/placing/job-costs.ts'
 import { expectedOutputs } from '../cc/calls/expected-outputs.ts'
 import { CAUSE_MAX_LENGTH } from '../cc/calls/invocation.ts'
 import { identityOf } from '../cc/keys/identity.ts'
+import { mayBeRedirected } from '../cc/plans/comparison.ts'
 import { writeOutputs } from '../cc/plans/delivery.ts'
 import { filesOfRule, firstUnknown, hasUnspellableName } from '../cc/plans/reported-inputs.ts'
 import { messagesOf } from './messages.ts'
 import { hasImagesFor } from './native.ts'
 import { apparentSource, type Refusal } from './nvcc-command.ts'
+import { listedInputs } from './nvcc-queries.ts'
 import { planObservedCall } from './observed-call.ts'
-import { canBeGuessed, redirectedCall } from './redirected-call.ts'
+import { FILE_NAME, type Role, readArguments } from './options.ts'
 import { type NvccComponents, type ScannedCall, scanCall } from './scan-call.ts'
-import type { StepRedirection } from './steps/step-redirection.ts'
+import { StepRedirection } from './steps/step-redirection.ts'
 
 /** A small source takes this long, mostly for the toolkit's headers. */
 const WHOLE_CALL: CostSample = { cpuMs: 10_000, bytes: 100_000, compiles: 1 }
 
 /** nvcc: a whole call is one action, for the host and all architectures. On a miss, its slow steps go to peers. */
-export function nvccTool(components: NvccComponents, redirection: StepRedirection): Tool {
+export function nvccTool(components: NvccComponents): Tool {
+  const redirection = new StepRedirection(components)
   return {
     plan: (call) => plan(components, redirection, call),
     giveUp: (launcher, error) => leaveToCompiler(components, launcher, error),
@@ -100,15 +104,8 @@ function untouched(call: Call, { reason, cause }: Refusal): Untouched {
   const isProbe = reason === 'configure-test'
   // The host compiler's call counts in its place.
   const isCompile = described.isCompile && reason !== 'cuda-host-source'
-  return {
-    kind: 'untouched',
-    ...described,
-    isCompile,
-    isProbe,
-    reason,
-    cause: cause?.slice(0, CAUSE_MAX_LENGTH),
-    light,
-  }
+  const shortened = cause?.slice(0, CAUSE_MAX_LENGTH)
+  return { kind: 'untouched', ...described, isCompile, isProbe, reason, cause: shortened, light }
 }
 
 function cachingPlan(components: NvccComponents, call: Call, scanned: ScannedCall): CachingPlan {
@@ -123,7 +120,7 @@ function cachingPlan(components: NvccComponents, call: Call, scanned: ScannedCal
   }
 
   const unlistedInput = async (rule: Uint8Array | undefined) => {
-    const listed = rule ? filesOfRule(rule) : await components.nvccQueries.inputs(call, command)
+    const listed = rule ? filesOfRule(rule) : await listedInputs(components, call, command)
     const { files } = scanned.inputs()
     if (listed.length === 0 || hasUnspellableName(files)) return UNPROVEN
     const cause = firstUnknown(components.table, call.hello.cwd, listed, files)
@@ -147,5 +144,31 @@ function cachingPlan(components: NvccComponents, call: Call, scanned: ScannedCal
         return UNPROVEN // Then it is not known.
       }
     },
+  }
+}
+
+/** Whether a call can run ahead of its build: it has steps for peers, and gives the same bytes under other output names. */
+function canBeGuessed({ command, toolchain, runs }: ScannedCall): boolean {
+  // The default target of a dependency file is the output, with escapes for anything but these characters.
+  const hasPlainTarget = command.dependencies === undefined || /^[\w./+-]+$/.test(command.output)
+  const mayMove = runs.every(({ invocation }) => mayBeRedirected(invocation, toolchain.target))
+  return hasPlainTarget && mayMove && command.product === 'object' && !command.hasDeviceDebug
+}
+
+/** The same call with output paths that begin with `prefix`. Its dependency file still names the real object. */
+function redirectedCall(args: readonly string[], scanned: ScannedCall, prefix: string): Redirected | undefined {
+  if (!FILE_NAME.test(prefix) || !canBeGuessed(scanned)) return undefined
+  const { output, dependencies } = scanned.command
+  const [object, rule] = [`${prefix}.o`, `${prefix}.d`]
+  const given = readArguments(args)
+  const replaced: readonly (Role | undefined)[] = ['output', 'dependency-file']
+  const kept = given.filter(({ option }) => !replaced.includes(option?.role)).flatMap(({ words }) => words)
+  const target = given.some(({ option }) => option?.name === '-MT') ? [] : ['-MT', output]
+  // A cancelled nvcc leaves its temporary files, so they go there too, unless debug information would name them.
+  const hasDebugInfo = scanned.runs.some(({ invocation }) => invocation.args.some((arg) => arg.startsWith('-g')))
+  return {
+    args: [...kept, ...(dependencies ? [...target, '-MF', rule] : []), '-o', object],
+    paths: dependencies ? [object, rule] : [object],
+    variables: hasDebugInfo ? [] : [`TMPDIR=${dirname(prefix)}`],
   }
 }

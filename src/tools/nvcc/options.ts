@@ -1,3 +1,7 @@
+import { oncePerObject } from '../../base/collections/memoize.ts'
+import type { NamedPaths } from '../../execution/calls/named-paths.ts'
+import { gccStylePaths } from '../shared/named-paths.ts'
+
 /** What an option means for the plan. Those without a role only have to be part of the key. */
 export type Role =
   | 'compiles'
@@ -150,4 +154,16 @@ function argumentAt(args: readonly string[], at: number): Argument {
     if (option?.value !== undefined) return { words: [word], option, value }
   }
   return { words: [word] }
+}
+
+/** The paths of any command line of nvcc, whose options have long names, `=` and lists. */
+export const nvccPaths = oncePerObject(
+  (args: readonly string[]): NamedPaths => gccStylePaths(readArguments(args).flatMap(inGccStyle)),
+)
+
+function inGccStyle({ words, option, value }: Argument): readonly string[] {
+  if (option?.role === 'compiles') return ['-c']
+  if (option === undefined || value === undefined) return option ? [option.name] : words
+  if (option.name === '-Xcompiler' || option.name === '-Xlinker') return value.split(/[, ]/)
+  return value.split(',').flatMap((each) => (option.role === 'options-file' ? `@${each}` : [option.name, each]))
 }

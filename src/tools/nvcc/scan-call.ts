@@ -1,6 +1,5 @@
 import { inFolder } from '../../base/paths/file-name.ts'
 import { isProcessPath } from '../../base/paths/process-path.ts'
-import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { type InputPaths, joinPaths, pathsIn } from '../../cache/inputs/input-paths.ts'
 import type { SharingAdvice } from '../../cache/miss-reason.ts'
@@ -8,41 +7,25 @@ import { type Call, hasOtherView } from '../../execution/calls/call.ts'
 import type { TreeShipment } from '../../execution/remote/shipment.ts'
 import { noting } from '../../inputs/dependencies.ts'
 import { disk } from '../../inputs/reads.ts'
-import type { Dispatcher } from '../../scheduler/placing/dispatcher.ts'
-import type { JobMemory } from '../../scheduler/placing/job-costs.ts'
 import { pathFolders } from '../../toolchain/program-folders.ts'
-import type { AnyToolchain } from '../../toolchain/toolchain.ts'
 import { findInPath } from '../../toolchain/toolchain-driver.ts'
-import type { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
 import { refusedVariable } from '../cc/calls/refused-environment.ts'
-import type { CcComponents } from '../cc/components.ts'
 import { type ActionDescription, actionKey } from '../cc/keys/action-key.ts'
-import { actionOf, type TreePacker } from '../cc/plans/tree-packer.ts'
+import type { ccComponents } from '../cc/make-components.ts'
+import { actionOf } from '../cc/plans/tree-packer.ts'
 import type { DryRun } from './dry-run.ts'
 import { type HostRun, scanHostRuns } from './host-compiler.ts'
 import { DEVICE_QUERY, type NativeArchitectures } from './native.ts'
-import { type NvccCommand, parseNvccCommand, type Refusal } from './nvcc-command.ts'
-import type { NvccQueries } from './nvcc-queries.ts'
+import { parseNvccCommand, type Refusal } from './nvcc-command.ts'
+import { askForDryRun, type CheckedCall, nativeArchitectures } from './nvcc-queries.ts'
 import { filesOf, type Part, partOf, partsInUse } from './toolkit.ts'
 import { keyedVariables, refusedNvccVariable } from './variables.ts'
 import { directoryObstacle, withoutDirectory } from './working-directory.ts'
 
-export type NvccComponents = CcComponents & {
-  readonly toolchains: Pick<ToolchainRegistry, 'ofProgram' | 'partsOf'>
-  readonly treePacker: Pick<TreePacker, 'sharesDebugInfo'>
-  readonly launcherPath: string | undefined
-  readonly cache: Pick<CompileCache, 'distrusted'>
-  readonly dispatcher: Pick<Dispatcher, 'slotsFor'>
-  readonly memory: Pick<JobMemory, 'estimate'>
-  readonly ownSlots: () => number
-  readonly usableMemoryBytes: () => number
-  readonly nvccQueries: NvccQueries
-}
+export type NvccComponents = ReturnType<typeof ccComponents>
 
 /** A call with all that its result depends on. */
-export interface ScannedCall {
-  readonly command: NvccCommand
-  readonly toolchain: AnyToolchain
+export interface ScannedCall extends CheckedCall {
   /** The files of the toolkit. */
   readonly parts: readonly string[]
   /** That of `description`, without the working directory if that does not matter. */
@@ -68,9 +51,9 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   if ('reason' in checked) return checked
   const { command, toolchain, keyed } = checked
   if (command.isNative && command.product !== 'object') return NATIVE_UNKNOWN
-  const native = command.isNative ? await components.nvccQueries.nativeArchitectures(call, toolchain) : undefined
+  const native = command.isNative ? await nativeArchitectures(components, call, toolchain) : undefined
   if (command.isNative && native === undefined) return NATIVE_UNKNOWN
-  const dryRun = await components.nvccQueries.dryRun(call, toolchain, command, keyed, native)
+  const dryRun = await askForDryRun(components, call, checked, native)
   if (dryRun === undefined) return native ? NATIVE_UNKNOWN : { reason: 'cuda-steps-unknown' }
   if (native && !isAskedByNvcc(native, dryRun, cwd)) return { reason: 'other-programs', cause: DEVICE_QUERY }
   const kept = command.forwarded.find((option) => !dryRun.compiling.includes(option))
@@ -91,13 +74,8 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   const devices = native ? [`${DEVICE_QUERY}=${native.answer}`] : []
   const sharesDebugInfo = components.treePacker.sharesDebugInfo(env)
   const pass = components.table.passes.after(call.began.now)
-  const binding = directoryObstacle(components.table, {
-    command,
-    runs,
-    target: toolchain.target,
-    sharesDebugInfo,
-    pass,
-  })
+  const { target } = toolchain
+  const binding = directoryObstacle(components.table, { command, runs, target, sharesDebugInfo, pass })
   const keyOf = (each: ActionDescription) => actionKey(binding === undefined ? withoutDirectory(each) : each)
   const description = {
     ...{ toolchain: toolchain.id, compiler, cwd, args, tree: shipment.tree },
@@ -117,15 +95,15 @@ export async function scanCall(components: NvccComponents, call: Call): Promise<
   const architectures = dryRun.preprocessing.length - 1
   const nativeImages = native && dryRun.images
   const key = keyOf(description)
-  return { command, toolchain, parts, key, binding, architectures, nativeImages, runs, shipment, description, inputs }
+  return { ...checked, parts, key, binding, architectures, nativeImages, runs, shipment, description, inputs }
 }
 
-/** Checks a call's command line, environment and toolkit. `keyed` names the variables that nvcc reads. */
+/** Checks a call's command line, environment and toolkit. */
 export async function checkCall(
   components: NvccComponents,
   call: Call,
   accepts: 'listed' | 'any',
-): Promise<(Pick<ScannedCall, 'command' | 'toolchain'> & { readonly keyed: readonly string[] }) | Refusal> {
+): Promise<CheckedCall | Refusal> {
   const { hello, env } = call
   const { compiler, args, cwd } = hello
   if (process.platform !== 'linux') return { reason: 'cuda-needs-linux' }

@@ -91,9 +91,8 @@ export const NVCC_TOOLCHAINS: ToolchainKind = {
 function findOnDemand(inPath: readonly string[]): readonly string[] {
   const toolkits = disk.namesIn('/usr/local').filter((name) => /^cuda(?:-|$)/.test(name))
   const folders = [...inPath, ...toolkits.map((name) => `/usr/local/${name}/bin`), '/opt/cuda/bin']
-  return process.platform === 'linux'
-    ? folders.map((folder) => `${folder}/nvcc`).filter((path) => disk.exists(path))
-    : []
+  if (process.platform !== 'linux') return []
+  return folders.map((folder) => `${folder}/nvcc`).filter((path) => disk.exists(path))
 }
 
 /** Identifies a toolkit by the contents of its programs, wherever it is installed. */
@@ -106,9 +105,8 @@ async function identify(
   const paths = await locateFiles(components, driver)
   const files = paths.flatMap((path) => stampFile(path) ?? [])
   if (files.length < paths.length) throw broken(`its toolkit lacks ${paths.find((path) => !disk.exists(path))}`)
-  const script = (['cudafe++', 'cicc', 'ptxas', 'fatbinary'] as const).find(
-    (part) => !isBinary(partOf(driver, part, paths)),
-  )
+  const programs = ['cudafe++', 'cicc', 'ptxas', 'fatbinary'] as const
+  const script = programs.find((part) => !isBinary(partOf(driver, part, paths)))
   if (script !== undefined) throw broken(`its ${script} is a script`)
   const { stdout } = await askToIdentify(processes, [driver, '--version'], { cwd, env: {} })
   const [, version] = /^Cuda compilation tools, .* V([\d.]+)$/m.exec(stdout) ?? []
@@ -127,13 +125,8 @@ async function locateFiles(components: ToolchainComponents, driver: string): Pro
   const { processes, temporaryFolder: cwd } = components
   const env = { PATH: components.pathFolders.join(':'), TMPDIR: cwd }
   const { stderr } = await askToIdentify(processes, [driver, '--dryrun', ...PROBE.args], { cwd, env })
-  const variables = Array.from(
-    stderr.matchAll(/^#\$ (\w+)=(.*)$/gm),
-    ([, name = '', value = '']) => [name, value] as const,
-  )
+  const variables = stderr.matchAll(/^#\$ (\w+)=(.*)$/gm).map(([, name = '', value = '']) => [name, value] as const)
   const found = partsInUse(new Map(variables), cwd).flatMap(([, path]) => (path && disk.exists(path) ? path : []))
-  return filesOf(
-    driver,
-    found.map((path) => join(disk.realPath(dirname(path)) ?? '', basename(path))),
-  )
+  const inRealFolders = found.map((path) => join(disk.realPath(dirname(path)) ?? '', basename(path)))
+  return filesOf(driver, inRealFolders)
 }

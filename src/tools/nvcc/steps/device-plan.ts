@@ -1,13 +1,13 @@
 import type { TreeFile } from '../../../action/input-tree.ts'
 import { firstGuarded } from '../../../action/shown-paths.ts'
+import { asBuffer } from '../../../base/data/bytes.ts'
 import { sha256 } from '../../../base/data/digest.ts'
+import type { SyncFiles } from '../../../base/files/sync-files.ts'
 import { INPUT_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
-import type { Moment } from '../../../cache/cacheable.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { UNPROVEN, uncachedFor } from '../../../cache/uncached.ts'
-import type { CachingPlan } from '../../../contract/action.ts'
 import type { Planned } from '../../../contract/tool.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import type { ToolComponents } from '../../../execution/planning/components.ts'
@@ -19,7 +19,6 @@ import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
 import { readerOf } from '../messages.ts'
 import type { Refusal } from '../nvcc-command.ts'
 import type { DeviceProgram, DeviceStep } from './device-step.ts'
-import { withSourceStamps } from './line-tables.ts'
 import { stepIdentity } from './step-identity.ts'
 import { STEP_RESOURCES } from './step-rules.ts'
 
@@ -64,26 +63,19 @@ export function planDeviceStep(
   const identity = stepIdentity({ step, toolchain: toolchain.id, cwd, files, contents })
   // A guess's step may wait until its build asks for it, so nobody must wait for that step.
   const lookup = whole.guess === undefined ? 'exclusive' : 'mesh'
+  const check = new InputCheck(components, whole.began)
+  // Only nvcc writes a step's inputs, before the step starts. So only the toolkit and the sources of line tables can change.
+  const paths = () => ({ files: pathsIn('/', stamped.sources), probed: pathsIn('/', parts) })
+  const resources = STEP_RESOURCES
   return {
     kind: 'action',
     subject,
     isCompile: true,
     action: {
       command: { tool: 'nvcc', toolchain: toolchain.id, args: [program, ...args], cwd, env: [], outputs },
-      inputs: {
-        kind: 'tree',
-        compiler: toolchain.driver,
-        tree,
-        contents: (index) => contents[index],
-        resources: STEP_RESOURCES,
-      },
+      inputs: { kind: 'tree', compiler: toolchain.driver, tree, contents: (index) => contents[index], resources },
       outputs: outputs.map((path) => ({ path, kind: program === 'ptxas' ? 'object' : 'optional' })),
-      size: {
-        source: inFolder(cwd, subject),
-        bytes: files[0]?.bytes ?? 0,
-        prior: COSTS[program],
-        resources: STEP_RESOURCES,
-      },
+      size: { source: inFolder(cwd, subject), bytes: files[0]?.bytes ?? 0, prior: COSTS[program], resources },
       identity,
     },
     policy: {
@@ -94,7 +86,13 @@ export function planDeviceStep(
       hedges: call.options.peer === undefined,
       cache: identity && { lookup, store: 'now' },
     },
-    caching: cachingPlan(components, step, { files: stamped.sources, probed: parts }, whole.began),
+    caching: {
+      watchInputs: () => check.watch(paths()),
+      async objection({ result, readFrom }) {
+        if (!outputs.every((path) => result.outputs.has(path))) return { reason: 'outputs-unclear' }
+        return readFrom === 'copies' ? undefined : check.doubt(paths()).then(uncachedFor, () => UNPROVEN)
+      },
+    },
     reader: readerOf(call),
     remote: {
       constraints: () => ({ only: peersWithToolkit(components, toolchain) }),
@@ -105,24 +103,6 @@ export function planDeviceStep(
       },
     },
     deliver: (...delivery) => writeFiles(components, () => 0o666, ...delivery),
-  }
-}
-
-/** Only nvcc writes a step's inputs, before the step starts. So only the toolkit and the sources of line tables can change. */
-function cachingPlan(
-  components: ToolComponents,
-  step: DeviceStep,
-  { files, probed }: { readonly files: readonly string[]; readonly probed: readonly string[] },
-  began: Moment,
-): CachingPlan {
-  const check = new InputCheck(components, began)
-  const paths = () => ({ files: pathsIn('/', files), probed: pathsIn('/', probed) })
-  return {
-    watchInputs: () => check.watch(paths()),
-    async objection({ result, readFrom }) {
-      if (!step.outputs.every((path) => result.outputs.has(path))) return { reason: 'outputs-unclear' }
-      return readFrom === 'copies' ? undefined : check.doubt(paths()).then(uncachedFor, () => UNPROVEN)
-    },
   }
 }
 
@@ -137,4 +117,35 @@ function peersWithToolkit({ peers, toolchainsInUse }: ToolComponents, toolchain:
       takesTrees && tools?.nvcc !== undefined && (fetchesToolchains || tools.nvcc.includes(toolchain.id)),
   )
   return new Set(able.map(({ id }) => id))
+}
+
+// For its line tables, ptxas looks up the time and size of each source, unless the `.file` directive states them. With them
+// stated, it writes the same bytes and needs no source, so it can run anywhere.
+
+const DIRECTIVE = /^.*\.file\b.*$/gm
+/** ptxas does not undo the escapes in other names. */
+const PLAIN_DIRECTIVE = /^\s*\.file\s+\d+ "(\/[ !#-[\]-~]*)"$/
+
+interface StampedCode {
+  readonly bytes: Uint8Array
+  readonly sources: readonly string[]
+}
+
+/** PTX whose `.file` directives have the present times and sizes of their sources. */
+function withSourceStamps(files: Pick<SyncFiles, 'stat'>, ptx: Uint8Array): StampedCode | Refusal {
+  const sources: string[] = []
+  let cause: string | undefined
+  const stamp = (line: string) => {
+    const [, path] = PLAIN_DIRECTIVE.exec(line) ?? []
+    const stat = path && files.stat(path)
+    // A zero would stand for a value that is not stated.
+    if (!path || typeof stat !== 'object' || stat.size === 0 || stat.mtimeMs < 1000) {
+      cause ??= path ?? line.trim()
+      return line
+    }
+    sources.push(path)
+    return `${line}, ${Math.floor(stat.mtimeMs / 1000)}, ${stat.size}`
+  }
+  const text = asBuffer(ptx).toString('latin1').replace(DIRECTIVE, stamp)
+  return cause === undefined ? { bytes: Buffer.from(text, 'latin1'), sources } : { reason: 'cuda-debug-info', cause }
 }

@@ -19,8 +19,8 @@ export type DeviceProgram = keyof typeof SYNTAX
 interface Syntax {
   /** The options that are one argument. */
   readonly flags: RegExp
-  /** The options that take the next argument. A `name` is only written into the outputs. */
-  readonly valued: Readonly<Record<string, 'input' | 'output' | 'name' | 'word'>>
+  /** The options that take the next argument, by what that is. A `name` is only written into the outputs. */
+  readonly valued: { readonly [Kind in ValueKind]?: RegExp }
 }
 
 function anyOf(options: string): RegExp {
@@ -40,33 +40,22 @@ const SYNTAX = {
       --keep-device-functions --brief_diagnostics --simt-only -generate-line-info -lto -gen-opt-lto -inline-info
       --no_host_device_(?:initializer_list|move_forward) --partial-link`),
     valued: {
-      '-arch': 'word',
-      '-split-compile': 'word',
-      '-maxreg': 'word',
-      '--diag_suppress': 'word',
-      '--diag_warn': 'word',
-      '--diag_warning': 'word',
-      '--frandom-seed': 'word',
-      '--diag_error': 'word',
-      '--orig_src_file_name': 'name',
-      '--orig_src_path_name': 'name',
-      '--include_file_name': 'name',
-      '--module_id_file_name': 'input',
-      '--gen_c_file_name': 'output',
-      '--stub_file_name': 'output',
-      '--gen_device_file_name': 'output',
-      '-olto': 'output',
-      '-o': 'output',
+      word: anyOf('-arch -split-compile -maxreg --frandom-seed --diag_(?:suppress|warn|warning|error)'),
+      name: anyOf('--orig_src_file_name --orig_src_path_name --include_file_name'),
+      input: anyOf('--module_id_file_name'),
+      output: anyOf('--gen_c_file_name --stub_file_name --gen_device_file_name -olto -o'),
     },
   },
   ptxas: {
     flags: anyOf(String.raw`
       -arch=sm_\w+ -m64 --generate-line-info -e=[\w+.,-]+ ${PTXAS_OPTIONS.join(' ')}`),
-    valued: { '--fmad': 'word', '-o': 'output' },
+    valued: { word: anyOf('--fmad'), output: anyOf('-o') },
   },
 } satisfies Record<string, Syntax>
 
 const VALUES = { word: /^\w[\w+.,-]*$/, name: /^[^-@\0][^\0]*$/, input: /^\//, output: /^\// } as const
+type ValueKind = keyof typeof VALUES
+const VALUE_KINDS = Object.keys(VALUES) as readonly ValueKind[]
 
 /** Parses a program's name and arguments, from nvcc or from a peer. Undefined unless the allowlist has all of them. */
 export function parseDeviceStep(argv: readonly string[]): DeviceStep | undefined {
@@ -80,10 +69,10 @@ export function readDeviceStep([program, ...args]: readonly string[]): DeviceSte
   const { flags, valued }: Syntax = SYNTAX[program]
   const code: string[] = []
   const unlisted: string[] = []
-  const named: Record<keyof typeof VALUES, string[]> = { input: [], output: [], name: [], word: [] }
+  const named: Record<ValueKind, string[]> = { input: [], output: [], name: [], word: [] }
   for (let at = 0; at < args.length; at += 1) {
     const arg = args[at] ?? ''
-    const kind = Object.hasOwn(valued, arg) ? valued[arg] : undefined
+    const kind = VALUE_KINDS.find((each) => valued[each]?.test(arg))
     if (kind !== undefined) {
       at += 1
       const value = args[at] ?? ''

@@ -32,13 +32,8 @@ export function stepIdentity({ step, toolchain, cwd, files, contents }: StepIden
   const temporaries = args.filter((arg) => basename(arg).startsWith(TEMPORARY))
   const hasOtherFiles = [...step.inputs, ...outputs].some((path) => !temporaries.includes(path))
   // Results are edited byte by byte, and code for link-time optimization is not text.
-  if (
-    hasOtherFiles ||
-    args.includes('-olto') ||
-    args.includes('-lto') ||
-    temporaries.some((path) => /[^ -~]/.test(path))
-  )
-    return undefined
+  const isForLto = args.includes('-olto') || args.includes('-lto')
+  if (hasOtherFiles || isForLto || temporaries.some((path) => /[^ -~]/.test(path))) return undefined
   if (contents.some((bytes) => asBuffer(bytes).includes(TEMPORARY))) return undefined
   const names = placeholdersFor(temporaries)
   const neutral = (text: string) => movedText(text, names)

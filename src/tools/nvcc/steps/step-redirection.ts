@@ -1,22 +1,23 @@
 import { renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { LocalReason } from '../../../action/local-reason.ts'
+import type { Slot } from '../../../base/async/slots.ts'
 import { ifThere } from '../../../base/files/if-there.ts'
 import { makeFolder } from '../../../base/files/make-folder.ts'
-import type { RunChanges, RunLocally, Steps } from '../../../contract/local-run.ts'
+import type { Writing } from '../../../contract/action.ts'
+import type { RunChanges, RunLocally, StepServer, Steps } from '../../../contract/local-run.ts'
+import { BufferedLauncher } from '../../../execution/calls/buffered-launcher.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
+import { slotFor } from '../../../execution/calls/suspension.ts'
 import { disk } from '../../../inputs/reads.ts'
+import type { CcComponents } from '../../cc/components.ts'
+import { compilerTool } from '../../cc/plans/compiler-tool.ts'
+import { findHostCompiler } from '../host-compiler.ts'
 import { hostSourcesAmong, type NvccCommand } from '../nvcc-command.ts'
 import { readArguments } from '../options.ts'
 import type { NvccComponents, ScannedCall } from '../scan-call.ts'
-import { hostSourceServer } from './host-sources.ts'
 import { RunningCall } from './running-call.ts'
 import { StepMemory } from './step-memory.ts'
-
-export interface StepRedirectionInit {
-  readonly launcherPath: string | undefined
-  readonly stateDirectory: string
-}
 
 const ENV_PROGRAM = '/usr/bin/env'
 /** A step's launcher takes this for its compiler. Its name selects this tool, and without a node it runs the step. */
@@ -25,17 +26,15 @@ const SCRIPT = { path: 'steps/nvcc', text: '#!/bin/sh\nexec "$@"\n' }
 /** Has the slow steps of nvcc call the launcher (redirect.c). */
 export class StepRedirection {
   readonly #components: NvccComponents
-  readonly #launcherPath: string | undefined
   readonly #library: string
   readonly #script: string
   readonly #memory: StepMemory
 
-  constructor(components: NvccComponents, { launcherPath, stateDirectory }: StepRedirectionInit) {
+  constructor(components: NvccComponents) {
     this.#components = components
-    this.#launcherPath = launcherPath
-    this.#library = join(dirname(launcherPath ?? ''), 'cuda-steps.so')
+    this.#library = join(dirname(components.launcherPath ?? ''), 'cuda-steps.so')
     this.#memory = new StepMemory(components)
-    this.#script = join(stateDirectory, SCRIPT.path)
+    this.#script = join(components.stateDirectory, SCRIPT.path)
   }
 
   isStep({ hello }: Call): boolean {
@@ -66,28 +65,26 @@ export class StepRedirection {
     if (hostSourcesAmong(readArguments(call.hello.args)).length === 0) return undefined
     if (hasOtherView(this.#components, call) || this.#obstacle(call) !== undefined) return undefined
     return (runner, { slot, accept }) => {
-      const server = hostSourceServer(this.#components, { call, slot, writing: runner.writing })
+      const server = hostSourceServer(this.#components, call, slot, runner.writing)
       return runner.run(this.#redirecting(call, accept(server)))
     }
   }
 
   /** What keeps the library from being preloaded, if anything. */
   #obstacle({ hello, env }: Call): string | undefined {
-    if (this.#launcherPath === undefined) return 'there is no native launcher'
+    if (this.#components.launcherPath === undefined) return 'there is no native launcher'
     if (env.has('LD_PRELOAD')) return 'LD_PRELOAD'
     // LD_PRELOAD splits at spaces and colons, and expands `$`. `env` would take a path with `=` for a variable.
     if (/[\s:$]/.test(this.#library)) return this.#library
     if (hello.compiler.includes('=')) return hello.compiler
-    return (
-      [this.#library, ENV_PROGRAM].find((path) => !disk.exists(path)) ??
-      (this.#ensureScript() ? undefined : this.#script)
-    )
+    const missing = [this.#library, ENV_PROGRAM].find((path) => !disk.exists(path))
+    return missing ?? (this.#ensureScript() ? undefined : this.#script)
   }
 
   #redirecting({ hello }: Call, parent: string): RunChanges {
     const variables = [
       `LD_PRELOAD=${this.#library}`,
-      `HG_NVCC_LAUNCHER=${this.#launcherPath}`,
+      `HG_NVCC_LAUNCHER=${this.#components.launcherPath}`,
       `HG_NVCC_SCRIPT=${this.#script}`,
     ]
     return { command: (argv) => [ENV_PROGRAM, ...variables, parent, hello.compiler, ...argv.slice(1)] }
@@ -102,5 +99,41 @@ export class StepRedirection {
       renameSync(`${this.#script}.new`, this.#script)
     })
     return isWritten()
+  }
+}
+
+/**
+ * Serves the steps of an nvcc that runs untouched in `slot`, and has claimed its outputs with `writing`. Its compiles of C and
+ * C++ sources become ordinary calls.
+ */
+function hostSourceServer(components: CcComponents, call: Call, slot: Slot, writing?: Writing): StepServer {
+  const { privacy, localSlots } = components
+  const parts: Call[] = []
+  return {
+    async serve(inner, run) {
+      const { launcher: real, hello, env } = inner
+      const [tool = '', ...args] = hello.args
+      slot.release()
+      const isOfSource = args.includes('-x') && !args.some((arg) => arg.includes('.cudafe1.'))
+      const { compiler } = (isOfSource && (await findHostCompiler(components, tool, hello.cwd, env))) || {}
+      if (compiler === undefined) {
+        const own = await slotFor(real, localSlots)
+        return real.become([hello.compiler, ...hello.args]).finally(() => own.release())
+      }
+      writing?.end() // A second writer would keep the result out of the cache.
+      const init = { compiler, tool, args, signal: real.closed, run: real.run.bind(real) }
+      const launcher = new BufferedLauncher(real, init)
+      await launcher.release()
+      await run({ ...inner, launcher, options: call.options }, (part) => {
+        privacy.inherit(part, call)
+        parts.push(part)
+        return compilerTool(components).plan(part)
+      })
+    },
+    /** nvcc ends last, so its record of the outputs is the one that stays. */
+    async end() {
+      for (const part of parts) privacy.inherit(call, part)
+      privacy.ofJob({ call })
+    },
   }
 }

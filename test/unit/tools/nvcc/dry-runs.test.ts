@@ -7,7 +7,7 @@ import { Queries } from '../../../../src/toolchain/queries.ts'
 import type { AnyToolchain } from '../../../../src/toolchain/toolchain.ts'
 import type { ToolchainProcesses } from '../../../../src/toolchain/toolchain-process.ts'
 import { parseNvccCommand } from '../../../../src/tools/nvcc/nvcc-command.ts'
-import { NvccQueries } from '../../../../src/tools/nvcc/nvcc-queries.ts'
+import { askForDryRun } from '../../../../src/tools/nvcc/nvcc-queries.ts'
 import { agentBench } from '../../agent/agent-rig.ts'
 
 /** The options of each dry run that calls with these variables lead to, including the appended ones. */
@@ -21,18 +21,14 @@ async function dryRunsOf(line: string, ...calls: readonly Record<string, string>
     },
   }
   const observer = { directory: '/absent', logDirectory: tmpdir(), random: systemRandom, table }
-  const queries = new NvccQueries({
-    processes,
-    queries: new Queries({ clock, processes, observer }),
-    scratchFolder: tmpdir(),
-  })
+  const components = { processes, queries: new Queries({ clock, processes, observer }), scratchFolder: tmpdir() }
   for (const variables of calls) {
     const env = new Map(Object.entries(variables))
     const command = parseNvccCommand(line.split(' '), { env, read: () => undefined })
     assert('modes' in command)
     const call = { hello: { compiler: '/cuda/nvcc', cwd: '/p' }, env, began: { now: clock.now() } } as unknown as Call
     const native = command.isNative ? { query: '/cuda/query', answer: '80' } : undefined
-    await queries.dryRun(call, {} as AnyToolchain, command, [], native)
+    await askForDryRun(components, call, { toolchain: {} as AnyToolchain, command, keyed: [] }, native)
   }
   return runs
 }
