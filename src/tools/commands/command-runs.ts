@@ -1,18 +1,15 @@
-import { isDeepStrictEqual } from 'node:util'
 import { lruCache } from '../../base/collections/lru-cache.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { CommandComponents } from './components.ts'
-import { type BuildDirectories, callOfCommand, readsUnobservedOutput, sharingOf } from './destinations.ts'
-import { identifyRun, type ObservedRun } from './identify-run.ts'
+import { callOfCommand } from './destinations.ts'
+import { type IdentifiedRun, identifyRun } from './identify-run.ts'
 import { innerFacts } from './inner-calls.ts'
 import { lookUpCommand } from './lookup.ts'
 import { type AboutCommand, BUILD_TOOL, type CommandQuery, type Outcome, type ReportedRun } from './messages.ts'
-import { NamedVariables } from './named-variables.ts'
-import { OutputFiles } from './output-files.ts'
 import { OutputSearch } from './output-search.ts'
-import { readListRecord, type Unobserved, unobservedName, writeUnobservedRecord } from './records.ts'
-import { type Refusal, readOutputs } from './run-outputs.ts'
+import { type Unobserved, unobservedName, writeUnobservedRecord } from './records.ts'
+import { OutputFiles, type Refusal, readOutputs } from './run-outputs.ts'
 import {
   findNewInputs,
   findRefusal,
@@ -21,7 +18,7 @@ import {
   shareRefusal,
   UNOBSERVED_MS,
 } from './shared-refusals.ts'
-import { type IdentifiedRun, storeRun, type Verdict } from './store-run.ts'
+import { storeRun, type Verdict } from './store-run.ts'
 
 /** After these, the next run is always observed again. */
 const HARMLESS: ReadonlySet<string> = new Set(['second-run', 'failed', 'trouble', 'test-or-install', 'cache-off'])
@@ -34,13 +31,12 @@ const COMMANDS_MAX = 20_000
 
 /** Handles the commands that have run. */
 export class CommandRuns {
-  readonly #components: CommandComponents & { readonly directories: BuildDirectories }
-  readonly #variables = new NamedVariables()
+  readonly #components: CommandComponents
   /** By the command's name. */
   readonly #refusals = lruCache<string, number>(COMMANDS_MAX)
   readonly #lookedUp = lruCache<string, true>(COMMANDS_MAX)
 
-  constructor(components: CommandComponents & { readonly directories: BuildDirectories }) {
+  constructor(components: CommandComponents) {
     this.#components = components
   }
 
@@ -78,10 +74,8 @@ export class CommandRuns {
     const [files, search] = [new OutputFiles(), new OutputSearch(outcome, call.env, endedMs)]
     const outputs = await readOutputs(outcome, directories, { files, search })
     const inner = innerFacts(outcome.learned)
-    const run =
-      'reason' in outputs
-        ? outputs
-        : await this.#identify({ outcome, call, directories, states, inner, outputs, endedMs })
+    const seen = { outcome, call, directories, states, inner, endedMs }
+    const run = 'reason' in outputs ? outputs : await identifyRun(this.#components, { ...seen, outputs })
     const counted = jobs.expect(call.options.build)
     const finish = async () => {
       if (outcome.isQuick) return void this.#noteQuickRun(outcome, call, run)
@@ -100,36 +94,6 @@ export class CommandRuns {
       .finally(counted)
       .then((result) => result?.stored)
     cache.expectStore(finished.catch(failed).finally(() => files.close()))
-  }
-
-  async #identify(run: ObservedRun): Promise<IdentifiedRun | Refusal> {
-    const components = this.#components
-    const { outcome, call, directories, inner, outputs } = run
-    const listed = readListRecord(components, outcome.lists.at(-1))
-    const identity = await identifyRun(this.#variables, listed, run)
-    if ('reason' in identity) return identity
-    const written = Array.from(outputs.files.byPath, ([name, { size, head }]) => ({
-      name,
-      bytes: size,
-      digest: () => head,
-    }))
-    const hasUnknownOrigin = readsUnobservedOutput(components, outcome, directories)
-    const origins = { inputs: identity.inputs, hasUnknownOrigin }
-    const sharing = sharingOf(components, call, origins, written)
-    // Unlike a marker, a secret shows in no path, and so makes the result private for good.
-    const isMadePrivate = identity.isSecret || (inner.isPrivate && components.privacy.ofJob({ call }) === undefined)
-    const asPrivate = isMadePrivate ? callOfCommand(components, { ...outcome, isPrivate: true }) : undefined
-    if (asPrivate !== undefined) sharingOf(components, asPrivate, origins, written)
-    const staysHere = identity.staysHere || inner.isPrivate
-    const isListKnown = isDeepStrictEqual(listed?.inputs, identity.inputs)
-    return {
-      ...run,
-      ...identity,
-      isListKnown,
-      isMadePrivate,
-      hasUnknownOrigin,
-      sharing: staysHere ? undefined : sharing,
-    }
   }
 
   /** If it writes files, it goes on being observed, or nothing made from them could be shared. automake's many `mv` do not. */

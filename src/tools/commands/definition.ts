@@ -1,17 +1,21 @@
 import type { ServedCall } from '../../agent/call-recorder.ts'
 import { parseJson } from '../../base/data/json.ts'
 import { COMMAND_LOOKUP_QUERY } from '../../base/launcher/record-constants.ts'
+import type { ActionKey } from '../../cache/digest.ts'
 import type { Planned, Untouched } from '../../contract/tool.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import type { LauncherConnection } from '../../execution/calls/launcher-connection.ts'
 import type { RepeatedBatch } from '../../execution/privacy/privacy.ts'
 import { COMMAND_REPORT } from './command-constants.ts'
-import { noteHit } from './command-hits.ts'
 import { CommandRuns } from './command-runs.ts'
-import type { CommandComponents } from './components.ts'
+import type { CommandComponents, CommandHost } from './components.ts'
 import { BuildDirectories, callOfCommand } from './destinations.ts'
+import { listAt } from './entries.ts'
 import { InnerCompiles } from './inner-calls.ts'
-import { isLookup, isOutcome, isReport } from './messages.ts'
+import { pathsAmong } from './inputs.ts'
+import { type AboutCommand, isLookup, isOutcome, isReport, type ReportedHit } from './messages.ts'
+import { NamedVariables } from './named-variables.ts'
+import { readListRecord } from './records.ts'
 import { SlowAnswers } from './slow-answers.ts'
 import { asCommand } from './untouched-compiles.ts'
 
@@ -27,8 +31,8 @@ export interface CommandCache {
   readReport(line: string, batch: RepeatedBatch): boolean
 }
 
-export function commandCache(given: CommandComponents): CommandCache {
-  const components = { ...given, directories: new BuildDirectories() }
+export function commandCache(host: CommandHost): CommandCache {
+  const components = { ...host, directories: new BuildDirectories(), variables: new NamedVariables() }
   const runs = new CommandRuns(components)
   const inner = new InnerCompiles(components)
   const slow = new SlowAnswers(components)
@@ -56,4 +60,26 @@ export function commandCache(given: CommandComponents): CommandCache {
       return true
     },
   }
+}
+
+/** Does for a hit that the command runner has served what the node does for any hit: privacy, eviction and the summary. */
+function noteHit(components: CommandComponents, about: AboutCommand, hit: ReportedHit, batch: RepeatedBatch): void {
+  const { privacy, records, jobs } = components
+  const { lists, looked, command, cwd } = about
+  const { folders, files, cpuMs } = hit
+  const call = callOfCommand(components, { ...about, isPrivate: hit.isPrivate })
+  const outputs = hit.outputs.map(({ name, bytes, head }) => ({ name, bytes, digest: () => head }))
+  const headers = () => {
+    const list = readListRecord(components, lists.at(-1))
+    return list && pathsAmong(list.inputs, 'file')
+  }
+  const allowed = privacy.noteRepeated(call, { folders, files, headers }, outputs, batch)
+  const entries = [...lists.map(listAt), ...hit.entries.map((key) => key as string as ActionKey)]
+  for (const name of [...lists, looked]) records.use('records', name)
+  for (const blob of hit.blobs) records.use('blobs', blob)
+  for (const key of [...entries, ...hit.innerKeys]) records.useResult(key as ActionKey)
+  const isPrivate = typeof allowed === 'string'
+  if (!isPrivate) privacy.noteResults(entries, { call })
+  if (!isPrivate) for (const key of entries) allowed.storage?.noteLocalHit(key, cpuMs)
+  jobs.commands.add({ build: call.options.build, command, cwd, cpuMs, reason: undefined, isPrivate })
 }

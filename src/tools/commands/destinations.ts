@@ -6,18 +6,18 @@ import { isBelow } from '../../base/paths/is-below.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
 import { type Call, callOf } from '../../execution/calls/call.ts'
+import type { ToolComponents } from '../../execution/planning/components.ts'
 import type { RecordedInputs } from '../../execution/privacy/call-inputs.ts'
 import { projectRoot, systemMarkerFiles } from '../../execution/privacy/marker.ts'
 import { type Privacy, RepeatedBatch } from '../../execution/privacy/privacy.ts'
 import { disk } from '../../inputs/reads.ts'
 import { LAUNCHER_PROTOCOL_VERSION } from '../../protocols/launcher-messages.ts'
-import type { CommandComponents } from './components.ts'
 import { foldersOf, pathsAmong } from './inputs.ts'
 import type { AboutCommand, CommandQuery, Outcome } from './messages.ts'
 
 /** A command in the form in which privacy knows calls. `isPrivate` makes it private whatever its inputs are. */
 export function callOfCommand(
-  { clock }: Pick<CommandComponents, 'clock'>,
+  { clock }: Pick<ToolComponents, 'clock'>,
   { cwd, env, isPrivate }: Pick<AboutCommand, 'cwd' | 'env'> & { readonly isPrivate?: boolean },
 ): Call {
   const hello = {
@@ -54,7 +54,7 @@ export type CommandOutputs = Parameters<Privacy['noteRepeated']>[2]
  * inherit that.
  */
 export function sharingOf(
-  { privacy }: Pick<CommandComponents, 'privacy'>,
+  { privacy }: Pick<ToolComponents, 'privacy'>,
   call: Call,
   { inputs, hasUnknownOrigin }: { readonly inputs: readonly string[]; readonly hasUnknownOrigin?: boolean },
   outputs: CommandOutputs = [],
@@ -66,14 +66,14 @@ export function sharingOf(
 }
 
 /** Call this after `noteRepeated` has found that the call is not private. */
-function inheritsUnknownOrigin(privacy: CommandComponents['privacy'], call: Call): boolean {
+function inheritsUnknownOrigin(privacy: ToolComponents['privacy'], call: Call): boolean {
   const action = { command: call.hello, inputs: undefined }
   return privacy.inputsOf({ call, action })?.folders.includes(UNKNOWN_ORIGIN) ?? true
 }
 
 /** Whether a run has read a file that an unobserved step may have written. The system's packages may be updated at any time. */
 export function readsUnobservedOutput(
-  { privacy }: Pick<CommandComponents, 'privacy'>,
+  { privacy }: Pick<ToolComponents, 'privacy'>,
   { stamps }: Outcome,
   directories: readonly string[],
 ): boolean {
@@ -131,9 +131,8 @@ const READABLE_BY_OTHERS = 0o044
 /** Whether a run depends on a file that only its owner may read, although the umask would allow more. */
 export function readsProtectedFile(states: ReadonlyMap<string, string>, umask: number): boolean {
   const usual = READABLE_BY_OTHERS & ~umask
-  return (
-    usual !== 0 && [...states].some(([input, state]) => ((modeOf(input, state) ?? usual) & READABLE_BY_OTHERS) === 0)
-  )
+  if (usual === 0) return false
+  return [...states].some(([input, state]) => ((modeOf(input, state) ?? usual) & READABLE_BY_OTHERS) === 0)
 }
 
 /** Whether one of these inputs is now a file that only its owner may read. */

@@ -20,7 +20,9 @@ import { OUTPUTS_MAX } from '../../base/limits/limits.ts'
 import { COMMAND_ENTRY_NAME } from '../../cache/command-entry.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
+import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
 import { isDamagedExtraOutput } from '../../toolchain/formats/outputs.ts'
+import type { CommandComponents } from './components.ts'
 import { INPUTS_MAX, isCommandPath, isInputList } from './inputs.ts'
 import { isEffectKind, isKey, isMode, isPrint, many } from './messages.ts'
 import type { Period } from './periods.ts'
@@ -107,7 +109,7 @@ export type ResultEntry = Shaped<typeof isResultEntry>
 export const REST = 'rest'
 /** The largest files get outputs of their own, so that they share their blobs with the results of compiles. */
 const OWN_OUTPUTS = Array.from({ length: OUTPUTS_MAX - 2 }, (_, at) => `${at}`)
-export const OUTPUT_NAMES = [COMMAND_ENTRY_NAME, REST, ...OWN_OUTPUTS]
+const OUTPUT_NAMES = [COMMAND_ENTRY_NAME, REST, ...OWN_OUTPUTS]
 const OWN_OUTPUT_MIN_BYTES = 1024
 
 export function entryResult(entry: object, files: ReadonlyMap<string, Content> = new Map()): CompileResult {
@@ -140,4 +142,37 @@ export function packContents<Key>(contents: ReadonlyMap<Key, Uint8Array>): {
     else offset += rest[rest.push(bytes) - 1]?.length ?? 0
   }
   return { outputs: rest.length > 1 ? outputs.set(REST, Buffer.concat(rest)) : outputs, places }
+}
+
+/** Lookups have deadlines of their own. */
+const NEVER_ABORTED = new AbortController().signal
+
+export interface Found<Entry> {
+  readonly key: ActionKey
+  readonly entry: Entry
+  /** Its large outputs may be evicted at any time. The command runner then finds their files missing. */
+  readonly result: CompileResult
+}
+
+export async function findEntry<Entry>(
+  { cache }: CommandComponents,
+  key: ActionKey,
+  shape: Shape<Entry>,
+  sharing: Sharing,
+): Promise<Found<Entry> | undefined> {
+  const { result } = (await cache.look(key, OUTPUT_NAMES, 'mesh', NEVER_ABORTED, sharing)) ?? {}
+  const entry = result && entryIn(shape, result)
+  result?.stored?.release()
+  return result && entry && { key, entry, result }
+}
+
+/** Like `findEntry`, but decides whom it may ask only if this machine lacks the entry. That takes longer than reading one. */
+export async function findEntryAnywhere<Entry>(
+  components: CommandComponents,
+  key: ActionKey,
+  shape: Shape<Entry>,
+  sharing: () => Sharing,
+): Promise<Found<Entry> | undefined> {
+  const local = components.cache.has(key) ? await findEntry(components, key, shape, NOT_SHARED) : undefined
+  return local ?? findEntry(components, key, shape, sharing())
 }

@@ -104,12 +104,8 @@ export class InnerCompiles {
 function isDescribable({ planned, finished }: ServedCall): boolean {
   if (planned.kind !== 'action' || (planned.invocation === undefined && !planned.isLink)) return false
   const isExact = !planned.action.identity?.isInexact && !('compatible' in finished.place)
-  return (
-    isExact &&
-    finished.lookup !== undefined &&
-    !finished.exitCode &&
-    [undefined, 'cache-off'].includes(finished.uncached?.reason)
-  )
+  const isCacheable = [undefined, 'cache-off'].includes(finished.uncached?.reason)
+  return isExact && isCacheable && finished.lookup !== undefined && !finished.exitCode
 }
 
 function isProvable({ obstacle, answers, readsTimes }: Dependencies): boolean {

@@ -5,8 +5,10 @@ import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
 import type { CommandComponents } from './components.ts'
 import { meetsCondition } from './context.ts'
-import { type BuildDirectories, callOfCommand, isInAny, originsOf, sharingOf } from './destinations.ts'
+import { callOfCommand, isInAny, originsOf, sharingOf } from './destinations.ts'
 import {
+  type Found,
+  findEntryAnywhere,
   isList,
   isPieceEntry,
   isResultEntry,
@@ -17,7 +19,6 @@ import {
   resultAt,
   runAt,
 } from './entries.ts'
-import { type Found, findEntryAnywhere } from './find-entry.ts'
 import { MAY_HOLD_DATE } from './inputs.ts'
 import type { CommandQuery } from './messages.ts'
 import { ALWAYS, offsetsOf, type Period, periodsAt } from './periods.ts'
@@ -38,7 +39,7 @@ export interface SideLookups {
 
 /** Writes the record for the key that a lookup has reached, and returns whether there is one. */
 export async function lookUpCommand(
-  components: CommandComponents & { readonly directories: BuildDirectories },
+  components: CommandComponents,
   query: CommandQuery,
   side: SideLookups,
 ): Promise<boolean> {

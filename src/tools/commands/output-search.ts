@@ -2,16 +2,6 @@ import { release } from 'node:os'
 import type { Outcome } from './messages.ts'
 import { isSecretName } from './named-variables.ts'
 
-/** What a run's outputs and messages contain. */
-export interface OutputFindings {
-  /** The current year. */
-  readonly holdsYear: boolean
-  /** The name of this machine, or the release of its kernel. */
-  readonly namesMachine: boolean
-  /** A private key, or the value of a variable that looks like a secret. */
-  readonly holdsSecret: boolean
-}
-
 const DAY_MS = 86_400_000
 /** Any large object contains a shorter name by chance. */
 const IN_BINARY_MIN_LENGTH = 4
@@ -22,9 +12,16 @@ export function secretsIn(env: ReadonlyMap<string, string>): ReadonlyMap<string,
   return new Map([...env].filter(([name, value]) => isSecretName(name) && value.length >= SECRET_MIN_LENGTH))
 }
 
-/** Searches outputs piece by piece. */
+/** Searches a run's outputs and messages piece by piece. */
 export class OutputSearch {
-  readonly findings = { holdsYear: false, namesMachine: false, holdsSecret: false }
+  readonly findings = {
+    /** The current year. */
+    holdsYear: false,
+    /** The name of this machine, or the release of its kernel. */
+    namesMachine: false,
+    /** A private key, or the value of a variable that looks like a secret. */
+    holdsSecret: false,
+  }
   /** A piece has to begin with this many bytes of the one before it. */
   readonly overlapBytes: number
   readonly #years: readonly string[]

@@ -62,11 +62,8 @@ const ZONE_FILE = /\/zoneinfo\/(?:posix\/|right\/)?(.+)$/
 
 /** glibc looks for a time zone's file when any calendar function is first called, even one for UTC. */
 export function hasUsedCalendar(inputs: readonly string[], env: ReadonlyMap<string, string>): boolean {
-  const isZoneElsewhere = /^:?\//.test(env.get('TZ') ?? '') || env.has('TZDIR')
-  return (
-    isZoneElsewhere ||
-    pathsAmong(inputs, 'presence', 'file').some((path) => /^\/etc\/localtime$|\/zoneinfo(?:\/|$)/.test(path))
-  )
+  if (/^:?\//.test(env.get('TZ') ?? '') || env.has('TZDIR')) return true // The file may then be anywhere.
+  return pathsAmong(inputs, 'presence', 'file').some((path) => /^\/etc\/localtime$|\/zoneinfo(?:\/|$)/.test(path))
 }
 
 const ANY_OFFSET_MS = Array.from({ length: 26 * 4 + 1 }, (_, quarters) => (quarters - 12 * 4) * 15 * MINUTE_MS)

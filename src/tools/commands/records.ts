@@ -4,15 +4,14 @@ import { bytesOf, type Content, isInStore } from '../../base/data/content.ts'
 import { type Sha256Hex, sha256 } from '../../base/data/digest.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { RECORD_MAX_BYTES } from '../../base/launcher/record-constants.ts'
-import type { CallRecords } from '../../cache/call-records.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import { type ActionKey, asBlobDigest, blobDigest } from '../../cache/digest.ts'
 import { EVERY_RESULT, ruleName } from '../../cache/result-rules.ts'
-import type { BlobStore, CheckableFile } from '../../cache/store/blob-store.ts'
+import type { CheckableFile } from '../../cache/store/blob-store.ts'
 import { Dependencies } from '../../inputs/dependencies.ts'
-import type { NodeState } from '../../inputs/node-state.ts'
 import { RecordWriter } from '../../repeats/record-writer.ts'
 import { EFFECT_KINDS, RECORD_KINDS } from './command-constants.ts'
+import type { CommandComponents } from './components.ts'
 import { type ListEntry, REST, type ResultEntry, type StoredPiece } from './entries.ts'
 import { hasContents, type ReportedHit, type ReportedRun } from './messages.ts'
 import { ALWAYS, type Period } from './periods.ts'
@@ -31,20 +30,11 @@ import { ALWAYS, type Period } from './periods.ts'
 // descriptor. A piece has a position, a block of bytes, and the path of a blob. If that is not empty, its size and CRC-32
 // follow, and the offset from which on it has the bytes.
 
-export interface CommandRecordsComponents {
-  readonly records: Pick<CallRecords, 'read' | 'replace'>
-  readonly blobs: Pick<BlobStore, 'checkable' | 'write'>
-  readonly nodeState: Pick<NodeState, 'note'>
-}
-
 /** Reading these with the record costs less than opening another file. */
 const INLINE_MAX_BYTES = 4_096
 
 /** The slots of the node's state that change when one of these entries is withdrawn. Take them before reading the entries. */
-export function statesOf(
-  { nodeState }: CommandRecordsComponents,
-  keys: readonly string[],
-): ReadonlyMap<number, number> {
+export function statesOf({ nodeState }: CommandComponents, keys: readonly string[]): ReadonlyMap<number, number> {
   const noted = new Dependencies()
   for (const name of [EVERY_RESULT, ...keys.map((key) => ruleName(key as ActionKey))]) nodeState.note(name, noted)
   return noted.states
@@ -56,7 +46,7 @@ interface Validity {
 }
 
 async function write(
-  { records }: CommandRecordsComponents,
+  { records }: CommandComponents,
   name: Sha256Hex,
   { period, states }: Validity,
   addRest: (writer: RecordWriter) => unknown,
@@ -70,7 +60,7 @@ async function write(
 }
 
 export function writeListRecord(
-  components: CommandRecordsComponents,
+  components: CommandComponents,
   name: Sha256Hex,
   states: Validity['states'],
   { inputs, staysHere }: ListEntry,
@@ -83,10 +73,7 @@ export function writeListRecord(
 const STATES_OFFSET = 4 + 2 * 8
 
 /** Undefined if the record is gone, damaged or of another kind. */
-export function readListRecord(
-  { records }: CommandRecordsComponents,
-  name: Sha256Hex | undefined,
-): ListEntry | undefined {
+export function readListRecord({ records }: CommandComponents, name: Sha256Hex | undefined): ListEntry | undefined {
   return ifThere(() => {
     const bytes = asBuffer((name && records.read(name)) ?? new Uint8Array())
     const kindAt = STATES_OFFSET + 4 + bytes.readUInt32LE(STATES_OFFSET)
@@ -106,22 +93,19 @@ export interface Unobserved {
   readonly untilMs: number
   /** Says why. */
   readonly run: ReportedRun
-  readonly observedAt?: Sha256Hex
+  readonly observedAt?: string
 }
 
 /** Has a command run untouched for a while. */
 export function writeUnobservedRecord(
-  components: CommandRecordsComponents,
+  components: CommandComponents,
   name: Sha256Hex,
-  { kind, untilMs, run, observedAt }: Unobserved,
+  { kind, untilMs, run, observedAt = '' }: Unobserved,
 ): Promise<boolean> {
   const validity = { period: { fromMs: 0, untilMs }, states: statesOf(components, []) }
   const summary = `"ran":${JSON.stringify({ ...run, isEarlier: true })}`
   return write(components, unobservedName(name), validity, (writer) =>
-    writer
-      .u8(RECORD_KINDS[kind])
-      .text(observedAt ?? '')
-      .text(summary),
+    writer.u8(RECORD_KINDS[kind]).text(observedAt).text(summary),
   )
 }
 
@@ -135,7 +119,7 @@ export interface RecordedResult extends Validity {
 
 /** False if the result lacks a file, or the cache has no room. */
 export async function writeResultRecord(
-  components: CommandRecordsComponents,
+  components: CommandComponents,
   name: Sha256Hex,
   recorded: RecordedResult,
 ): Promise<boolean> {
@@ -163,9 +147,8 @@ export async function writeResultRecord(
     writer.text(`"hit":${JSON.stringify({ ...summary, outputs, blobs })}`)
     for (const { kind, path, target, mode, rank, file } of entry.effects) {
       writer.u8(EFFECT_KINDS[kind]).text(path).text(target).u32(mode).u32(rank)
-      writer
-        .double(file?.size ?? 0)
-        .block(() => file?.pieces.map((piece) => addPiece(piece.position, sources.get(piece))))
+      writer.double(file?.size ?? 0)
+      writer.block(() => file?.pieces.map((piece) => addPiece(piece.position, sources.get(piece))))
     }
     for (const { stream, hex } of entry.prints) {
       writer.u8(EFFECT_KINDS.print).text('').text('').u32(stream).u32(0)
@@ -181,7 +164,7 @@ interface Source {
 }
 
 async function sourceOf(
-  { blobs }: CommandRecordsComponents,
+  { blobs }: CommandComponents,
   contents: Map<string, Content>,
   { output, offset, size }: StoredPiece,
 ): Promise<Source | undefined> {

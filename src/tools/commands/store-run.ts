@@ -1,14 +1,14 @@
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
-import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
+import { NOT_SHARED } from '../../cache/sharing.ts'
 import type { CommandComponents } from './components.ts'
 import { conditionFor, differingInputs, meetsCondition } from './context.ts'
 import {
   entryResult,
+  findEntry,
   isResultEntry,
   isRunEntry,
-  type ListEntry,
   listAt,
   packContents,
   pieceAt,
@@ -19,32 +19,18 @@ import {
   resultAt,
   runAt,
 } from './entries.ts'
-import { findEntry } from './find-entry.ts'
-import type { ObservedRun } from './identify-run.ts'
+import type { IdentifiedRun } from './identify-run.ts'
 import { MAY_HOLD_DATE } from './inputs.ts'
 import { nextVersion, periodsOf, recordResult } from './lookup.ts'
 import { hasContents } from './messages.ts'
-import type { Piece } from './output-files.ts'
 import { ALWAYS, agreedPeriod, offsetsOf, type Period, periodAt } from './periods.ts'
-import { digestsOf, type Refusal } from './run-outputs.ts'
+import { digestsOf, type Piece, type Refusal } from './run-outputs.ts'
 
 // Every shell reads the clock, its process ID and random bytes, whether it uses them or not. So a run only leaves a digest of
 // its outputs. They are stored when a later run with the same inputs has given the same.
 
 /** Any clock that an output may show has moved on by then. */
 const RUNS_APART_MIN_MS = 1_000
-
-export interface IdentifiedRun extends ObservedRun, ListEntry {
-  readonly key: Sha256Hex
-  /** Whether its lookup has covered all its inputs. */
-  readonly isListKnown: boolean
-  /** Undefined if nothing about it may leave this machine. */
-  readonly sharing: Sharing | undefined
-  /** Whether a secret or an inner call has made it private, whatever its paths and its build are. */
-  readonly isMadePrivate: boolean
-  /** Whether it has read a file that an unobserved step may have written. */
-  readonly hasUnknownOrigin: boolean
-}
 
 /** Why a command had to run. The run's files are needed until `stored` has resolved. */
 export type Verdict = Refusal & {
@@ -56,13 +42,8 @@ export type Verdict = Refusal & {
 /** Compares a run with earlier ones, and starts to store what follows from that. */
 export async function storeRun(components: CommandComponents, run: IdentifiedRun): Promise<Verdict> {
   const { outcome, call, key, inputs, staysHere, outputs, endedMs, sharing } = run
-  const own = {
-    ...digestsOf(outputs, outcome),
-    beganMs: outcome.beganMs,
-    endedMs,
-    temporary: outcome.temporary,
-    context: outcome.context,
-  }
+  const { beganMs, temporary, context } = outcome
+  const own = { ...digestsOf(outputs, outcome), beganMs, endedMs, temporary, context }
   const confirmed = await checkResult(components, run, own.digest)
   if (!call.options.cache && !call.options.recache) return { reason: 'cache-off' }
   // With `--recache`, the lookup has ended at the command's name. The old list may have an input that changes in every build.
@@ -216,13 +197,8 @@ function save(
   result: CompileResult,
 ): Promise<void> {
   if (sharing !== undefined) privacy.noteResults([key], { call })
-  const stored = cache.store(
-    key,
-    { ...result, isPrivate: sharing === undefined },
-    outcome.cpuMs,
-    undefined,
-    sharing ?? NOT_SHARED,
-  )
+  const marked = { ...result, isPrivate: sharing === undefined }
+  const stored = cache.store(key, marked, outcome.cpuMs, undefined, sharing ?? NOT_SHARED)
   cache.expectStore(stored, key)
   return stored
 }

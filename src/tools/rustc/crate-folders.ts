@@ -1,7 +1,6 @@
 import { isBelow } from '../../base/paths/is-below.ts'
 import { isNormalPath } from '../../base/paths/normal-path.ts'
-import type { PathMap } from '../shared/path-map.ts'
-import { movedText, reversed } from '../shared/path-map.ts'
+import { movedText, type PathMap, reversed } from '../shared/path-map.ts'
 import type { RustcCommand } from './rustc-command.ts'
 
 /** The directories that keys and stored results name by placeholders, so that other checkouts and other users find them. */

@@ -1,18 +1,17 @@
-import { basename } from 'node:path'
+import { basename, dirname } from 'node:path'
 import type { TreeFile } from '../../action/input-tree.ts'
+import type { FileStat } from '../../base/files/sync-files.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import type { Call } from '../../execution/calls/call.ts'
+import { systemMarkerFiles } from '../../execution/privacy/marker.ts'
 import { noteUntilRestart, unnoted } from '../../inputs/dependencies.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 import type { AnyToolchain } from '../../toolchain/toolchain.ts'
+import { buildScriptFiles } from './build-script.ts'
 import type { RustcComponents } from './components.ts'
-import { hashedFile, includesFiles, macroLibraryAt } from './crate-files.ts'
-import type { CrateFolders } from './crate-folders.ts'
-import { crateFolders } from './crate-folders.ts'
-import { crateOrigins } from './crate-origins.ts'
-import type { DepInfo } from './dep-info.ts'
-import type { Dependencies } from './dependencies.ts'
-import { findDependencies } from './dependencies.ts'
+import { type DepInfo, depInfoAt, hashedFile, includesFiles, macroLibraryAt } from './crate-files.ts'
+import { type CrateFolders, crateFolders } from './crate-folders.ts'
+import { type Dependencies, findDependencies } from './dependencies.ts'
 import { findLinkerWrapper } from './linker-wrapper.ts'
 import type { MacroLibrary } from './macro-library.ts'
 import type { Obstacle, RustcCommand } from './rustc-command.ts'
@@ -78,19 +77,9 @@ export async function findCrate(
   // A marker may also lie above a symlink that leads to the working directory.
   const asCalled = cwd === hello.cwd ? [] : [inFolder(hello.cwd, command.source)]
   const origins = [...unnoted(() => crateOrigins(table, { cwd, env }, command, dependencies)), ...asCalled]
-  return {
-    call,
-    cwd,
-    command,
-    toolchain,
-    dependencies,
-    files,
-    origins,
-    macros,
-    processor,
-    folders: crateFolders(cwd, command, sysrootOf(toolchain.driver)),
-    unusedLibraryFolders: unusedLibraryFolders(table, env, command),
-  }
+  const folders = crateFolders(cwd, command, sysrootOf(toolchain.driver))
+  const found = { dependencies, files, origins, macros, processor, folders }
+  return { call, cwd, command, toolchain, ...found, unusedLibraryFolders: unusedLibraryFolders(table, env, command) }
 }
 
 function holdsCrates(table: PathTable, cwd: string, searched: string): boolean {
@@ -124,4 +113,29 @@ export function findAssemblerInput(
   { sources }: DepInfo,
 ): string | undefined {
   return [...sources, ...dependencies.files].find((path) => includesFiles(table, inFolder(cwd, path)) !== false)
+}
+
+/** The files whose privacy a crate inherits. Dependency files speak for the crates that this node has not compiled. */
+function crateOrigins(
+  table: PathTable,
+  { cwd, env }: Pick<Call, 'env'> & { readonly cwd: string },
+  { target }: RustcCommand,
+  { files, depFiles }: Dependencies,
+): readonly string[] {
+  const ofScript = buildScriptFiles(table, env, target)
+  const listings = [...depFiles, ...ofScript.filter((path) => path.endsWith('.d'))]
+  return [...files, ...ofScript, ...listings.flatMap((path) => oneSourcePerFolder(table, cwd, path))]
+}
+
+/** For each version of a dependency file. Every crate above that dependency asks for the same. */
+const chosen = new WeakMap<FileStat, readonly string[]>()
+
+function oneSourcePerFolder(table: PathTable, cwd: string, depFile: string): readonly string[] {
+  const foldersOf = (path: string) => `${dirname(path)}\0${dirname(systemMarkerFiles.realPath(inFolder(cwd, path)))}`
+  const info = depInfoAt(table, depFile)
+  const { stat } = table.entry(depFile)
+  if (info === undefined || stat === undefined) return []
+  return chosen.getOrInsertComputed(stat, () => [
+    ...new Map(info.sources.map((path) => [foldersOf(path), path])).values(),
+  ])
 }

@@ -1,7 +1,6 @@
 import { basename } from 'node:path'
 import { asBuffer } from '../../base/data/bytes.ts'
-import type { Content } from '../../base/data/content.ts'
-import { bytesOf } from '../../base/data/content.ts'
+import { bytesOf, type Content } from '../../base/data/content.ts'
 import type { Reads } from '../../inputs/reads.ts'
 import { readArchive } from '../../toolchain/formats/archive.ts'
 import type { RustcCommand } from './rustc-command.ts'
@@ -40,7 +39,6 @@ export function canRestoreDebugFiles(files: Reads, command: RustcCommand, output
   const isOnDisk = ([path, bytes]: readonly [string, Uint8Array]) =>
     asBuffer(bytes).equals(files.read(path, bytes.length + 1) ?? new Uint8Array())
   if (command.links || ![...restored].every(isOnDisk)) return false
-  return !files
-    .namesIn(command.outDir)
-    .some((name) => isDebugFile(command, name) && isLost(`${command.outDir}/${name}`))
+  const names = files.namesIn(command.outDir)
+  return !names.some((name) => isDebugFile(command, name) && isLost(`${command.outDir}/${name}`))
 }

@@ -2,10 +2,10 @@ import { subjectOf } from '../../base/programs/tool-names.ts'
 import type { ToolDefinition } from '../definition.ts'
 import { gccStylePaths } from '../shared/named-paths.ts'
 import { rustcComponents } from './components.ts'
-import { readsScriptSecret } from './generated-secrets.ts'
 import { RUSTC_TOOLCHAINS } from './rustc-identity.ts'
 import { RUSTC_RULES } from './rustc-rules.ts'
 import { rustcTool } from './rustc-tool.ts'
+import { readsScriptSecret } from './secrets.ts'
 import { cargoSharingSetup } from './sharing-setup.ts'
 
 export const RUSTC: ToolDefinition = {

@@ -42,13 +42,9 @@ export function findDependencies(
     return libraries.some((path) => containsName(table, path, name) !== false)
   }
   // Other crates come and go during a build. A stored result proves that its compile needed none of them.
-  const listed = (folder: string) => unnoted(() => table.namesIn(folder))
+  const namedIn = (folder: string) => unnoted(() => table.namesIn(folder)).filter(isNamed)
   const searched = libraries.length > 0 ? dependencyFolders : []
-  const found = searched.flatMap((folder) =>
-    listed(folder)
-      .filter(isNamed)
-      .map((file) => `${folder}/${file}`),
-  )
+  const found = searched.flatMap((folder) => namedIn(folder).map((file) => `${folder}/${file}`))
   const indirect = [...Map.groupBy(found, stemOf)].flatMap(([stem, forms]) => {
     const ifFound = (path: string) => (table.exists(path) && forms.includes(path) ? [path] : [])
     const metadata = ifFound(`${stem}.rmeta`)

@@ -32,12 +32,11 @@ function driverAndLinker(
   const valuesOf = (prefix: string) => args.flatMap((arg) => (arg.startsWith(prefix) ? arg.slice(prefix.length) : []))
   const chosen = valuesOf('-fuse-ld=').map((name) => (name.includes('/') ? name : `ld.${name}`))
   const linker = valuesOf('--ld-path=').at(-1) ?? chosen.at(-1) ?? 'ld'
-  const locate = (name: string, folders: readonly string[]) =>
-    (name.includes('/')
-      ? [name]
-      : [...folders, ...directoriesWith(name, env, cwd)].map((folder) => `${folder}/${name}`)
-    )
+  const locate = (name: string, folders: readonly string[]) => {
+    const searched = () => [...folders, ...directoriesWith(name, env, cwd)].map((folder) => `${folder}/${name}`)
+    return (name.includes('/') ? [name] : searched())
       .map((path) => inFolder(cwd, path))
       .find((path) => files.exists(path))
+  }
   return [locate(driver, []), locate(linker, valuesOf('-B'))]
 }

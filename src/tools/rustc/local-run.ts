@@ -11,19 +11,23 @@ import type { ObserverLog } from '../../observer/observer-log.ts'
 import { readArchive } from '../../toolchain/formats/archive.ts'
 import type { ObservedAction } from '../shared/observed/observed-action.ts'
 import { logFile, openedFiles } from '../shared/observed/observed-run.ts'
-import { type CrateObservation, judgeLog } from './access-rules.ts'
+import {
+  areVariablesKnown,
+  type CrateObservation,
+  endOfExpansion,
+  judgeLog,
+  macroVariables,
+  trapsFor,
+} from './access-rules.ts'
 import type { RustcComponents } from './components.ts'
 import { type Crate, findAssemblerInput, outputPaths } from './crate.ts'
-import { depInfoAt } from './crate-files.ts'
+import { type DepInfo, depInfoAt, parseDepInfo } from './crate-files.ts'
 import { executablesOf, identifyCrate, listedInputs, storedForm } from './crate-result.ts'
 import { canRestoreDebugFiles } from './debug-files.ts'
-import { type DepInfo, parseDepInfo } from './dep-info.ts'
-import { generatedSecret } from './generated-secrets.ts'
 import { bypassingCcache } from './linker-wrapper.ts'
-import { areVariablesKnown, endOfExpansion, macroVariables, trapsFor } from './macro-activity.ts'
 import { announcesMetadata, keepingTimeOf, quietCommand, withoutNotices } from './notices.ts'
 import type { Obstacle } from './rustc-command.ts'
-import { clearOutputs, secretAmong, unobservedDependency } from './secrets.ts'
+import { clearOutputs, generatedSecret, secretAmong, unobservedDependency } from './secrets.ts'
 
 /** A longer line is no notice, and is passed on in parts. */
 const LINE_MAX_BYTES = 64 * 1024
@@ -168,11 +172,8 @@ function inferredInputs(
   const kinds = Map.groupBy(files, (path) => disk.head(path, '!<arch>'.length).toString())
   if (kinds.has('!<thin>') || !kinds.has('!<arch>')) return { reason: 'unobserved', cause: 'a static library' }
   const libraries = new Set([...(kinds.get('!<arch>') ?? []), ...files.filter((path) => path.endsWith('.a'))])
-  const inputs = [
-    ...folders.map((path) => `entries:${path}` as const),
-    ...[...libraries].map((path) => `file:${path}` as const),
-  ]
-  return { inputs }
+  const listings = folders.map((path) => `entries:${path}` as const)
+  return { inputs: [...listings, ...[...libraries].map((path) => `file:${path}` as const)] }
 }
 
 /** Whether a Rust library has other members than its own code and metadata. */

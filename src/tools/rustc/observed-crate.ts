@@ -60,10 +60,8 @@ export function keyedArguments({ command, folders }: Crate): readonly string[] {
 }
 
 export function keyedEnvironment({ call, command, folders, unusedLibraryFolders }: Crate): string[] {
-  const used = call.env
-    .get('LD_LIBRARY_PATH')
-    ?.split(':')
-    .filter((folder) => !unusedLibraryFolders.has(folder))
+  const searched = call.env.get('LD_LIBRARY_PATH')?.split(':')
+  const used = searched?.filter((folder) => !unusedLibraryFolders.has(folder))
   const libraryPath = `LD_LIBRARY_PATH=${used?.map((folder) => withPlaceholders(folders, folder)).join(':')}`
   return keyedVariables(call.env, command).map((each) => (each.startsWith('LD_LIBRARY_PATH=') ? libraryPath : each))
 }

@@ -1,8 +1,8 @@
 import { basename } from 'node:path'
-import type { LocalReason } from '../../action/local-reason.ts'
 import { LAUNCHER_FILES_MAX } from '../../base/limits/limits.ts'
 import { isNormalPath } from '../../base/paths/normal-path.ts'
 import { parseCompilerName } from '../../base/programs/compiler-name.ts'
+import type { Untouched } from '../../contract/tool.ts'
 
 /** A call in which cargo has one crate compiled. */
 export interface RustcCommand {
@@ -36,10 +36,7 @@ export interface RustcOption {
 }
 
 /** Why a call is not cached or not distributed. */
-export interface Obstacle {
-  readonly reason: LocalReason
-  readonly cause?: string | undefined
-}
+export type Obstacle = Pick<Untouched, 'reason' | 'cause'>
 
 const names = (words: string) => words.split(/\s+/)
 const WITH_VALUE = new Set(
@@ -59,17 +56,14 @@ const KNOWN = new Set([...WITH_VALUE, '--test', '-g', '-O', ...UNSTABLE, ...CODE
 /** These change only the messages. `--json` does not belong here: it is part of a crate's hash. */
 export const FORMAT_OPTIONS: readonly string[] = ['--diagnostic-width']
 
-const FILE_OF_TYPE: ReadonlyMap<string, string> = new Map(
-  Object.entries({
-    lib: 'lib%.rlib',
-    rlib: 'lib%.rlib',
-    bin: '%',
-    'proc-macro': 'lib%.so',
-    cdylib: 'lib%.so',
-    staticlib: 'lib%.a',
-  }),
-)
-
+const FILE_OF_TYPE: ReadonlyMap<string, string> = new Map([
+  ['lib', 'lib%.rlib'],
+  ['rlib', 'lib%.rlib'],
+  ['bin', '%'],
+  ['proc-macro', 'lib%.so'],
+  ['cdylib', 'lib%.so'],
+  ['staticlib', 'lib%.a'],
+])
 const FILE_FOR_WASM: ReadonlyMap<string, string> = new Map([...FILE_OF_TYPE, ['bin', '%.wasm'], ['cdylib', '%.wasm']])
 
 /** The launcher writes their debug files together with the dependency file, the metadata and the library. */

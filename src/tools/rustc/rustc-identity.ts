@@ -96,11 +96,8 @@ function standardDirectory(driver: string, target: string): string {
 }
 
 function cratesIn(folder: string): readonly string[] {
-  return disk
-    .namesIn(folder)
-    .filter((name) => /\.(?:rlib|rmeta|so|dylib)$/.test(name))
-    .sort()
-    .map((name) => `${folder}/${name}`)
+  const names = disk.namesIn(folder).filter((name) => /\.(?:rlib|rmeta|so|dylib)$/.test(name))
+  return names.sort().map((name) => `${folder}/${name}`)
 }
 
 function findOnDemand(pathFolders: readonly string[]): readonly string[] {

@@ -4,25 +4,21 @@ import { isShown, NOTHING_MORE } from '../../action/shown-paths.ts'
 import { LAUNCHER_FILES_MAX } from '../../base/limits/limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { subjectOf } from '../../base/programs/tool-names.ts'
-import { UNPROVEN } from '../../cache/uncached.ts'
+import type { CompileResult } from '../../cache/compile-result.ts'
 import type { Planned, Tool, Untouched } from '../../contract/tool.ts'
-import type { Call } from '../../execution/calls/call.ts'
-import { hasOtherView } from '../../execution/calls/call.ts'
+import { type Call, hasOtherView } from '../../execution/calls/call.ts'
 import { leaveToCompiler, VERBATIM_READER, writeFiles } from '../../execution/planning/delivery.ts'
 import type { CostSample } from '../../scheduler/placing/job-costs.ts'
 import { lookUpObserved, type ObservedAction } from '../shared/observed/observed-action.ts'
 import type { RustcComponents } from './components.ts'
-import type { Crate } from './crate.ts'
-import { findCrate, outputPaths } from './crate.ts'
-import { crateComparison } from './crate-comparison.ts'
+import { type Crate, findCrate, outputPaths } from './crate.ts'
 import { targetFolderOf } from './crate-folders.ts'
-import { deliveredForm, messageFormat, modeIn } from './crate-result.ts'
+import { deliveredForm, identifyCrate, messageFormat, modeIn, storedForm } from './crate-result.ts'
 import { compileCrate } from './local-run.ts'
 import { quietCommand } from './notices.ts'
 import { observedCrate, originsOf } from './observed-crate.ts'
-import { RemoteCrate } from './remote-crate.ts'
-import type { Obstacle } from './rustc-command.ts'
-import { parseRustcCommand } from './rustc-command.ts'
+import { remoteCrate } from './remote-crate.ts'
+import { type Obstacle, parseRustcCommand } from './rustc-command.ts'
 import { behindRustup } from './rustc-identity.ts'
 import { hasSecretCfg, inheritedSecret } from './secrets.ts'
 
@@ -65,19 +61,26 @@ function planCrate(components: RustcComponents, crate: Crate, observed: Observed
   const { call, cwd, command, toolchain } = crate
   const { args } = call.hello
   const localReason = whyLocal(crate) ?? (hasSecretCfg(components, crate) ? 'private-variable' : undefined)
-  const remote = new RemoteCrate(components, crate, observed)
+  const remote = remoteCrate(components, crate, observed)
   const format = messageFormat(command)
+  // The first output shows that a compile succeeded, and rustc writes the dependency file even if it fails.
+  const outputs = command.outputs.toReversed()
+  const { inputs } = observed.looked
+  const learnsInputs = {
+    storedForm: (result: CompileResult) => storedForm(crate, result),
+    isValid: async (result: CompileResult) =>
+      !('reason' in (await identifyCrate(components, crate, observed, { result, inputs }))),
+  }
   return {
     kind: 'action',
     subject: subjectOf(command.source, 'rustc'),
     isCompile: true,
     action: {
-      // The first output shows that a compile succeeded, and rustc writes the dependency file even if it fails.
-      command: { toolchain: toolchain.id, args, cwd, env: [], outputs: command.outputs.toReversed() },
+      command: { toolchain: toolchain.id, args, cwd, env: [], outputs },
       inputs: undefined,
       outputs: [],
       localOutputs: outputPaths(command).toReversed(),
-      origins: originsOf(crate, observed.looked.inputs),
+      origins: originsOf(crate, inputs),
       size: { source: inFolder(cwd, command.outputs[0]), bytes: 1, prior: COST },
       identity: observed.looked,
     },
@@ -90,20 +93,18 @@ function planCrate(components: RustcComponents, crate: Crate, observed: Observed
       cache: { lookup: 'exclusive', store: 'now' },
     },
     reader: { ...VERBATIM_READER, format, ownFormat: format },
-    remote: remote.plan,
-    comparison: crateComparison(components, crate, observed),
-    caching: {
-      watchInputs: () => observed.watchInputs(),
-      objection: async ({ identity }) => (identity ? undefined : UNPROVEN),
-    },
-    runLocally: (runner) =>
-      compileCrate(components, crate, { observed, runner, isAnnounced: remote.announced !== undefined }),
+    remote,
+    // For `--verify`, rustc runs in place, because the outputs may contain their directory.
+    comparison: { outputs, links: false, redirectedTo: undefined, learnsInputs },
+    caching: observed.caching,
+    runLocally: (runner) => compileCrate(components, crate, { observed, runner, isAnnounced: remote.isAnnounced() }),
     async deliver(launcher, { result, exitCode }, note) {
       if (result.outputs.size !== command.outputs.length) return false
       // Written again, the metadata would be newer than the crates that were compiled from it.
-      const outputs = new Map([...result.outputs].filter(([name]) => !remote.announced || name !== command.earlyOutput))
+      const written = remote.isAnnounced() ? command.earlyOutput : undefined
+      const unwritten = new Map([...result.outputs].filter(([name]) => name !== written))
       const modeOf = (path: string) => modeIn(result, path)
-      const delivered = deliveredForm(crate, { ...result, outputs })
+      const delivered = deliveredForm(crate, { ...result, outputs: unwritten })
       if (delivered.outputs.size > LAUNCHER_FILES_MAX) return false
       return writeFiles(components, modeOf, launcher, { result: delivered, exitCode }, note)
     },

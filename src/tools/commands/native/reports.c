@@ -29,15 +29,16 @@ void put_member(struct bytes *json, const char *name, const char *value) {
   put_quoted(json, value);
 }
 
+/* Ends an object or a list with `bracket`, and adds a comma. */
+static void put_end(struct bytes *json, char bracket) {
+  if (json->at[json->length - 1] == ',') json->length--;
+  put(json, (char[]){bracket, ','}, 2);
+}
+
 void put_texts(struct bytes *json, const char *name, char *const *texts) {
   put_plain(json, text("\"%s\":[", name));
   while (*texts != NULL) put_quoted(json, *texts++);
   put_end(json, ']');
-}
-
-void put_end(struct bytes *json, char bracket) {
-  if (json->at[json->length - 1] == ',') json->length--;
-  put(json, (char[]){bracket, ','}, 2);
 }
 
 void put_items(struct bytes *json, const char *name, const struct bytes *items, const char *brackets) {

@@ -13,9 +13,6 @@ void put_member(struct bytes *json, const char *name, const char *text);
 /* Adds `"NAME":[…],` for a list that ends with NULL. */
 void put_texts(struct bytes *json, const char *name, char *const *texts);
 
-/* Ends an object or a list with `bracket`, and adds a comma. */
-void put_end(struct bytes *json, char bracket);
-
 /* Adds a member whose items were collected apart. `brackets` is `[]` or `{}`. */
 void put_items(struct bytes *json, const char *name, const struct bytes *items, const char *brackets);
 

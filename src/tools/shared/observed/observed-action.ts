@@ -5,7 +5,8 @@ import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { type InputPath, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { findManifest } from '../../../cache/manifests.ts'
 import { NOT_SHARED } from '../../../cache/sharing.ts'
-import { type Uncached, uncachedFor } from '../../../cache/uncached.ts'
+import { UNPROVEN, type Uncached, uncachedFor } from '../../../cache/uncached.ts'
+import type { CachingPlan } from '../../../contract/action.ts'
 import { noting, waitUnnoted } from '../../../inputs/dependencies.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import type { Access } from '../../../observer/observer-log.ts'
@@ -68,6 +69,11 @@ export class ObservedAction {
   readonly command: ObservedCommand
   /** Where its lookup has ended. */
   readonly looked: ListedKey
+  /** `identify` has checked the inputs of every result that has an identity. */
+  readonly caching: CachingPlan = {
+    watchInputs: () => this.watchInputs(),
+    objection: async ({ identity }) => (identity ? undefined : UNPROVEN),
+  }
 
   constructor(components: KeyComponents, command: ObservedCommand, looked: ListedKey) {
     this.#components = components

@@ -42,13 +42,8 @@ export async function observedKey(
   const moved = (file: TreeFile) =>
     relocation ? { ...file, path: relocation.shown(file.path), mtimeSeconds: 0 } : file
   const tree = Tree.of({ files: [...known, ...files].map(moved) })
-  const lists = [
-    [ENCODING, toolchain.id, compiler, calledAs, keyed.cwd],
-    args,
-    env,
-    facts,
-    [tree.digest('twins'), pathStates],
-  ]
+  const head = [ENCODING, toolchain.id, compiler, calledAs, keyed.cwd]
+  const lists = [head, args, env, facts, [tree.digest('twins'), pathStates]]
   const unusual = variables.filter((name) => call.env.get(name) && !command.isPublic(name))
   const isPrivate = unusual.length > 0
   const names = relocation?.names ?? outputs

@@ -1,15 +1,62 @@
+import type { LocalReason } from '../../../action/local-reason.ts'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { TERMINALS_VARIABLE } from '../../../base/launcher/launcher-constants.ts'
+import { inFolder } from '../../../base/paths/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
 import { UNPROVEN, type Uncached } from '../../../cache/uncached.ts'
+import type { Action, Plan } from '../../../contract/action.ts'
 import type { LocalEnd, LocalRunner } from '../../../contract/local-run.ts'
+import type { Planned } from '../../../contract/tool.ts'
 import type { ChildResult } from '../../../execution/calls/launcher-connection.ts'
 import { isOfKernel, LOG_MAX_BYTES, type ObserverLog, parseLog } from '../../../observer/observer-log.ts'
+import { namesAmong } from '../input-lists.ts'
 import { identifyCompile } from './compile-rules.ts'
 import type { Observation, ObservedAction } from './observed-action.ts'
 import { type ObservedCode, observedCode, PLUGIN_TRAPS, TERMINAL_QUERY } from './observed-code.ts'
 import type { KeyComponents, ObservedCommand, ObservingComponents } from './observed-command.ts'
 import { inputAccesses } from './observed-paths.ts'
+
+export interface ObservedPlanInit extends Pick<Plan, 'reader' | 'remote' | 'deliver'>, Pick<Action, 'outputs'> {
+  /** Why its inputs are not known beforehand. Without `remote`, it runs locally for that reason. */
+  readonly reason: LocalReason
+  readonly cause?: string | undefined
+  readonly onObserved?: OnObserved | undefined
+}
+
+/** The plan of any command that runs under the observer. */
+export function observedPlan(
+  components: ObservingComponents,
+  observed: ObservedAction,
+  init: ObservedPlanInit,
+): Planned {
+  const { reason, cause, reader, remote, deliver } = init
+  const { call, toolchain, source, outputs } = observed.command
+  const { args, cwd } = call.hello
+  return {
+    kind: 'action',
+    subject: source,
+    isCompile: true,
+    action: {
+      command: { toolchain: toolchain.id, args, cwd, env: [], outputs },
+      inputs: undefined,
+      outputs: init.outputs,
+      origins: [source, ...namesAmong(observed.looked.inputs, 'file')],
+      size: { source: inFolder(cwd, source), bytes: 0 },
+      identity: observed.looked,
+    },
+    policy: {
+      ...(remote ? { where: 'any', retries: true } : { where: 'local', localReason: reason, localCause: cause }),
+      priority: 'build',
+      cache: { lookup: 'mesh', store: 'now' },
+    },
+    ...(cause && { causes: { [reason]: cause } }),
+    reader,
+    remote,
+    deliver,
+    caching: observed.caching,
+    runLocally: (runner) => runObserved(components, observed, runner, init.onObserved),
+  }
+}
 
 /** Called after a local run whose result may be stored. */
 export type OnObserved = (observation: Observation, result: CompileResult) => Promise<void>

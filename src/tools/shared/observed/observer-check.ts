@@ -17,15 +17,8 @@ export const OBSERVER_CHECK: ToolCheck = {
   run(launcherPath) {
     if (process.platform !== 'linux') return undefined
     const folder = observerBeside(launcherPath)
-    if (folder === undefined)
-      return {
-        found: `it cannot be loaded, so ${LOSS}`,
-        todo: OBSERVER_ADVICE['reinstall'],
-      }
+    if (folder === undefined) return { found: `it cannot be loaded, so ${LOSS}`, todo: OBSERVER_ADVICE['reinstall'] }
     if (canObserve(folder)) return { found: 'it sees what compilers, plugins, Rust macros and linkers read' }
-    return {
-      found: `it cannot trace programs, so ${LOSS}`,
-      todo: OBSERVER_ADVICE['allow-ptrace'],
-    }
+    return { found: `it cannot trace programs, so ${LOSS}`, todo: OBSERVER_ADVICE['allow-ptrace'] }
   },
 }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { test } from 'node:test'
 import { instructions } from '../../../../src/tools/rustc/build-script.ts'
-import { isHarmless } from '../../../../src/tools/rustc/harmless-values.ts'
+import { isHarmless } from '../../../../src/tools/rustc/secrets.ts'
 
 function filesOf(texts: Readonly<Record<string, string>>) {
   const files = new Map(Object.entries(texts).map(([path, text]) => [resolve(path), Buffer.from(text)]))
