@@ -1,7 +1,9 @@
-import type { CompilerRunner, RunRequest } from '../action/runner.ts'
+import type { RunRequest } from '../action/runner.ts'
 import type { ByteBudget } from '../base/async/byte-budget.ts'
 import type { Clock } from '../base/clock.ts'
+import { lruCache } from '../base/collections/lru-cache.ts'
 import type { SyncFiles } from '../base/files/sync-files.ts'
+import { TREE_ENTRIES_MAX } from '../base/limits/limits.ts'
 import { toolOf } from '../base/programs/tool-names.ts'
 import type { RequestedTree, RunnableToolchain } from '../contract/worker-rules.ts'
 import type { PathTable } from '../inputs/path-table.ts'
@@ -17,19 +19,16 @@ import { compress, decompress } from '../protocols/compression.ts'
 import type { MeshSession } from '../protocols/mesh.ts'
 import { receiveBytes, sendBytes } from '../protocols/transfer.ts'
 import { TreeDecoder, TreeEntryBudget } from '../protocols/tree-dictionary.ts'
-import { OwnFiles } from './own-files.ts'
+import type { TreeEntry } from '../protocols/tree-entries.ts'
+import { OwnFiles, type OwnFilesComponents } from './own-files.ts'
 import { findRunnable, type RunnableToolchainComponents } from './runnable-toolchain.ts'
-import { sharedEntries } from './shared-entries.ts'
 import { type Contents, TreeIntake } from './tree-intake.ts'
 import type { WorkerCache } from './worker-cache.ts'
 import { type RequestHandler, refused, type WorkRequest } from './worker-tool.ts'
 
 export interface CompileRequestsComponents extends Omit<RunnableToolchainComponents, 'own'> {
   readonly clock: Clock
-  readonly runner: Pick<
-    CompilerRunner,
-    'run' | 'shows' | 'view' | 'mask' | 'addEmptyFolder' | 'leadsToMasked' | 'takesTrees'
-  >
+  readonly runner: RunnableToolchainComponents['runner'] & OwnFilesComponents['runner'] & { takesTrees: boolean }
   readonly contents: Contents
   readonly files: SyncFiles
   readonly table: PathTable
@@ -47,22 +46,18 @@ export function compileRequests(components: CompileRequestsComponents): RequestH
   const trees = runner.takesTrees ? new TreeIntake({ clock, contents, own, memory }) : undefined
   const lookup = { ...components, own }
 
-  const ofText = (
-    session: MeshSession,
-    request: CompileRequest,
-    { path, bytes, sentBytes }: TextInput,
-  ): WorkRequest => ({
-    unaskedBytes: sentBytes,
+  const ofText = (session: MeshSession, request: CompileRequest, input: TextInput): WorkRequest => ({
+    unaskedBytes: input.sentBytes,
     preemptible: request.ahead,
     queues: request.queues,
     async validate() {
       const runnable = await toolchainFor(lookup, request, NO_TREE)
       if (typeof runnable === 'string') return runnable
       return async (receiving) => {
-        const packed = await receiveBytes(session, sentBytes, receiving)
+        const packed = await receiveBytes(session, input.sentBytes, receiving)
         // It is unpacked only when it has a slot, so that the queue takes little memory.
         const run = async (signal: AbortSignal) => {
-          const text = { path, bytes: await decompress(packed, bytes) }
+          const text = { path: input.path, bytes: await decompress(packed, input.bytes) }
           const compiler = runnable.toolchain.driver
           return components.rulesOf(compiler).run(request, runnable, { compiler, files: [text] }, signal)
         }
@@ -154,4 +149,21 @@ async function toolchainFor(
   if (request.tool !== undefined && request.tool !== toolOf(driver)) return 'arguments-refused'
   const refusal = await components.rulesOf(driver).refusal(request, runnable, tree, components.files)
   return refusal ?? (await runnable.objection()) ?? runnable
+}
+
+/**
+ * Returns a function that replaces a file's entry with an equal one that it has seen. A client defines the same files
+ * in each of its sessions, and what follows from a file, such as its part of a key, is cached by object identity.
+ */
+function sharedEntries(): (entry: TreeEntry) => TreeEntry {
+  const byPath = lruCache<string, Extract<TreeEntry, { kind: 'file' }>>(TREE_ENTRIES_MAX)
+  return (entry) => {
+    if (entry.kind !== 'file') return entry
+    const { path, digest, bytes, mtimeSeconds } = entry.file
+    const known = byPath.get(path)
+    if (known?.file.digest === digest && known.file.bytes === bytes && known.file.mtimeSeconds === mtimeSeconds)
+      return known
+    byPath.set(path, entry)
+    return entry
+  }
 }

@@ -1,6 +1,7 @@
 import { pause } from '../base/async/repeat.ts'
 import type { Slot, Slots } from '../base/async/slots.ts'
 import type { Clock } from '../base/clock.ts'
+import { lazy } from '../base/collections/memoize.ts'
 import { GUESS_WAIT_MAX_MS } from '../base/limits/speculation-limits.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import { refused } from './worker-tool.ts'
@@ -17,14 +18,10 @@ export interface LentSlotsComponents {
   readonly own: Pick<Slots, 'used' | 'subscribe'>
 }
 
-export interface LentSlotsInit {
-  readonly cores: number
-}
-
 /** A worker's slots. Idle ones are lent to compiles ahead, and still count as free for all other jobs. */
 export class LentSlots {
   readonly #components: LentSlotsComponents
-  readonly #init: LentSlotsInit
+  readonly #cores: number
   /**
    * The client of each lent slot, in order of lending. The latest is taken back first, since it has done the least
    * work.
@@ -35,9 +32,9 @@ export class LentSlots {
   /** The guesses that are admitted and have no slot yet. */
   #queued = 0
 
-  constructor(components: LentSlotsComponents, init: LentSlotsInit) {
+  constructor(components: LentSlotsComponents, { cores }: { readonly cores: number }) {
     this.#components = components
-    this.#init = init
+    this.#cores = cores
     components.own.subscribe(() => this.#recall(-this.#idleCores))
   }
 
@@ -77,7 +74,7 @@ export class LentSlots {
     if (this.idle === 0) throw refused('busy')
     const recalling = new AbortController()
     this.#lent.set(recalling, client)
-    const forget = once(() => {
+    const forget = lazy(() => {
       if (!this.#lent.delete(recalling)) this.#leaving -= 1
     })
     try {
@@ -98,9 +95,9 @@ export class LentSlots {
    * too many wait.
    */
   queue(clock: Clock, client: PeerId): { acquire(signal: AbortSignal): Promise<LentSlot>; leave(): void } | undefined {
-    if (this.#queued >= this.idle + this.#init.cores) return undefined
+    if (this.#queued >= this.idle + this.#cores) return undefined
     this.#queued += 1
-    const leave = once(() => {
+    const leave = lazy(() => {
       this.#queued -= 1
     })
     const acquire = async (signal: AbortSignal) => {
@@ -129,7 +126,7 @@ export class LentSlots {
 
   get #idleCores(): number {
     const { slots, own } = this.#components
-    return this.#init.cores - own.used - slots.used + this.#leaving
+    return this.#cores - own.used - slots.used + this.#leaving
   }
 
   #recall(count: number, mayLose: (client: PeerId) => boolean = () => true): void {
@@ -139,13 +136,5 @@ export class LentSlots {
       this.#leaving += 1
       recalling.abort(refused('busy'))
     }
-  }
-}
-
-function once(work: () => void): () => void {
-  let done = false
-  return () => {
-    if (!done) work()
-    done = true
   }
 }

@@ -66,19 +66,15 @@ export async function findRunnable(
   return copy === undefined && copies.length > 0 ? 'tree-refused' : 'toolchain-missing'
 }
 
-async function isInstalledAndFit(
-  { toolchains, health }: RunnableToolchainComponents,
-  id: ToolchainId,
-): Promise<boolean> {
+async function isInstalledAndFit(components: RunnableToolchainComponents, id: ToolchainId): Promise<boolean> {
+  const { toolchains, health } = components
   const toolchain = await toolchains.byId(id)
   if (toolchain === undefined || toolchain.equivalenceArgs !== undefined) return false
   return (await health.objection(toolchain)) === undefined
 }
 
-function installed(
-  { runner, toolchains, own, health }: RunnableToolchainComponents,
-  toolchain: AnyToolchain,
-): RunnableToolchain {
+function installed(components: RunnableToolchainComponents, toolchain: AnyToolchain): RunnableToolchain {
+  const { runner, toolchains, own, health } = components
   return {
     toolchain,
     runner: {

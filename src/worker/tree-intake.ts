@@ -1,6 +1,7 @@
 import type { PlacedPart, TreeFile } from '../action/input-tree.ts'
 import type { RunFile, RunRequest, RunTree } from '../action/runner.ts'
 import type { ByteBudget } from '../base/async/byte-budget.ts'
+import { withDeadline } from '../base/async/deadline.ts'
 import type { Clock } from '../base/clock.ts'
 import { type Sha256Hex, sha256 } from '../base/data/digest.ts'
 import { CONTENTS_WAIT_MS, INPUT_MAX_BYTES, TRANSFER_CHUNK_BYTES, TREE_ROUNDS_MAX } from '../base/limits/limits.ts'
@@ -60,7 +61,10 @@ export class TreeIntake {
       await this.#gather(session, requested, stored, signal)
       if (source !== undefined) this.#storeLater(source)
       const tree = { ...stored, sourceOf: (file: RunFile) => this.#sourceOf(file), client: session.peer }
-      return { tree, files: source === undefined ? [] : [placed(source)], release }
+      const files = source
+        ? [{ path: source.file.path, bytes: source.bytes, mtimeSeconds: source.file.mtimeSeconds }]
+        : []
+      return { tree, files, release }
     } catch (error) {
       release()
       throw error
@@ -88,17 +92,17 @@ export class TreeIntake {
       // Another client's transfer is waited for only once, because it may never end.
       const arriving = round === 0 ? lacking.flatMap(({ digest }) => this.#arriving.get(digest) ?? []) : []
       const mine = round === 0 ? lacking.filter(({ digest }) => !this.#arriving.has(digest)) : lacking
-      if (mine.length > 0) await this.#announce(mine, this.#fetch(session, requested, mine, signal))
-      if (arriving.length > 0) await this.#waitFor(arriving, signal)
+      if (mine.length > 0) {
+        const fetching = this.#fetch(session, requested, mine, signal).finally(() => {
+          for (const { digest } of mine) this.#arriving.delete(digest)
+        })
+        for (const { digest } of mine) this.#arriving.set(digest, fetching) // Other requests wait for it.
+        await fetching
+      }
+      if (arriving.length === 0) continue
+      const waiting = withDeadline(this.#components.clock, CONTENTS_WAIT_MS, signal, () => Promise.allSettled(arriving))
+      await waiting.catch(() => signal.throwIfAborted())
     }
-  }
-
-  async #waitFor(arriving: readonly Promise<unknown>[], signal: AbortSignal): Promise<void> {
-    const over = new AbortController()
-    const timer = this.#components.clock.sleep(CONTENTS_WAIT_MS, AbortSignal.any([signal, over.signal]))
-    await Promise.race([Promise.allSettled(arriving), timer.catch(() => undefined)])
-    over.abort()
-    signal.throwIfAborted()
   }
 
   /** The files whose blobs are missing, one for each digest. */
@@ -106,16 +110,6 @@ export class TreeIntake {
     const lacking = new Map<Sha256Hex, TreeFile>()
     for (const file of files) if (!this.#components.contents.has(file.digest)) lacking.set(file.digest, file)
     return [...lacking.values()]
-  }
-
-  /** Lets other requests wait for this transfer. */
-  async #announce(files: readonly TreeFile[], fetching: Promise<void>): Promise<void> {
-    for (const { digest } of files) this.#arriving.set(digest, fetching)
-    try {
-      await fetching
-    } finally {
-      for (const { digest } of files) this.#arriving.delete(digest)
-    }
   }
 
   /**
@@ -186,10 +180,6 @@ export function split(all: Uint8Array, files: readonly { readonly bytes: number 
 interface SentSource {
   readonly file: TreeFile
   readonly bytes: Uint8Array
-}
-
-function placed({ file: { path, mtimeSeconds }, bytes }: SentSource): RunRequest['files'][number] {
-  return { path, bytes, mtimeSeconds }
 }
 
 /** The only directories whose files are compared with this machine's own. A client cannot probe other paths. */

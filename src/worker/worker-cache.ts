@@ -115,12 +115,10 @@ export class WorkerCacheJob {
     const result = this.#toStored(run)
     if (result === undefined) return
     this.#claimed = false // Others wait until it can be found.
-    const store = async () => {
-      await clock.sleep(0)
+    void clock.sleep(0).then(async () => {
       await cache.storeLocally(key, withDiagnosticsIn(result, format), run.usage.userMs + run.usage.systemMs)
       claims.settle(key)
-    }
-    void store()
+    })
   }
 
   #toStored({ outputs, stdout, stderr }: RunResult): CompileResult | undefined {

@@ -1,4 +1,5 @@
 import type { Slot } from '../base/async/slots.ts'
+import { lazy } from '../base/collections/memoize.ts'
 import { QUEUED_MAX, QUEUED_PER_CLIENT_MAX } from '../base/limits/limits.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { LentSlots } from './lent-slots.ts'
@@ -36,11 +37,7 @@ export class WorkerQueue {
     const startsAtOnce = this.#slots.free > this.#length
     if (!startsAtOnce && (own >= QUEUED_PER_CLIENT_MAX || this.#length >= QUEUED_MAX)) return undefined
     this.#count(peer, 1)
-    let admitted = true
-    const leave = () => {
-      if (admitted) this.#count(peer, -1)
-      admitted = false
-    }
+    const leave = lazy(() => this.#count(peer, -1))
     return { leave, acquire: (signal) => this.#acquire(peer, signal).finally(leave) }
   }
 
@@ -48,7 +45,7 @@ export class WorkerQueue {
   async stop(reason: Error): Promise<void> {
     this.#stopping.abort(reason)
     await this.#serving
-    for (const jobs of this.#waiting.values()) for (const job of jobs) job.fail(reason)
+    for (const jobs of this.#waiting.values()) for (const job of jobs) job.reject(reason)
     this.#waiting.clear()
   }
 
@@ -62,19 +59,16 @@ export class WorkerQueue {
   async #acquire(peer: PeerId, signal: AbortSignal): Promise<Slot> {
     signal.throwIfAborted()
     this.#stopping.signal.throwIfAborted()
-    const { promise, resolve, reject } = Promise.withResolvers<Slot>()
-    const job: WaitingJob = { give: resolve, fail: reject }
+    const job = Promise.withResolvers<Slot>()
     const onAbort = () => {
       this.#forget(peer, job)
-      reject(signal.reason)
+      job.reject(signal.reason)
     }
     signal.addEventListener('abort', onAbort, { once: true })
-    const own = this.#waiting.get(peer)
-    if (own === undefined) this.#waiting.set(peer, [job])
-    else own.push(job)
+    this.#waiting.getOrInsertComputed(peer, () => []).push(job)
     this.#slots.makeRoom([...this.#waiting].flatMap(([client, jobs]) => jobs.map(() => client)))
     this.#serving ??= this.#serve()
-    return promise.finally(() => signal.removeEventListener('abort', onAbort))
+    return job.promise.finally(() => signal.removeEventListener('abort', onAbort))
   }
 
   /** Acquires one slot at a time, and gives it to the peer whose turn it is by then. */
@@ -84,7 +78,7 @@ export class WorkerQueue {
       if (slot === undefined) break // Stopped.
       const job = this.#next()
       if (job === undefined) slot.release()
-      else job.give(slot)
+      else job.resolve(slot)
     }
     this.#serving = undefined // Cleared synchronously, so that a job that arrives a microtask later starts a new loop.
   }
@@ -107,8 +101,4 @@ export class WorkerQueue {
 }
 
 type QueueSlots = Pick<LentSlots, 'acquire' | 'free' | 'makeRoom'>
-
-interface WaitingJob {
-  give(slot: Slot): void
-  fail(reason: unknown): void
-}
+type WaitingJob = PromiseWithResolvers<Slot>

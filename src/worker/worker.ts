@@ -160,40 +160,35 @@ export class Worker {
     if (typeof admission === 'string') return decline(admission)
     const eviction = new AbortController()
     this.#evictions.add(eviction)
-    try {
-      const known = await request.cache?.find(over)
-      if (known !== undefined) return { result: known, queuedMs: 0, sandboxMs: 0, cached: true }
-      const action = await within(COMPILE_TRANSFER_MAX_MS, receive)
-      try {
-        const arrivedAt = clock.now()
-        // Not before the inputs have arrived: the session must stay usable for the refusal.
-        const wanted = AbortSignal.any([over, eviction.signal])
-        const slot = await withDeadline(clock, COMPILE_QUEUE_MAX_MS, wanted, (signal) => admission.acquire(signal))
-        const begun = clock.now()
-        const counted = slot.recalled === undefined ? 1 : 0
-        this.#running += counted
-        if (action.resources) this.#heavy.add(eviction)
-        try {
-          const until = slot.recalled === undefined ? wanted : AbortSignal.any([wanted, slot.recalled])
-          const wallMs = action.resources?.limits.wallMs ?? COMPILE_WALL_MAX_MS
-          const result = await withDeadline(clock, wallMs + COMPILE_GRACE_MS, until, action.run)
-          this.#components.onPeakMemory?.(result.usage.maxRssBytes)
-          this.#components.onServed?.(session.peer, result.usage.userMs + result.usage.systemMs)
-          const sandboxMs = Math.max(0, clock.now() - begun - result.usage.wallMs)
-          return { result, queuedMs: begun - arrivedAt, sandboxMs, cached: false }
-        } finally {
-          this.#running -= counted
-          this.#heavy.delete(eviction)
-          slot.release()
-        }
-      } finally {
-        action.release?.()
-      }
-    } finally {
+    using cleanup = new DisposableStack()
+    cleanup.defer(() => {
       this.#evictions.delete(eviction)
       admission.leave()
       admission.giveBack()
-    }
+    })
+    const known = await request.cache?.find(over)
+    if (known !== undefined) return { result: known, queuedMs: 0, sandboxMs: 0, cached: true }
+    const action = cleanup.adopt(await within(COMPILE_TRANSFER_MAX_MS, receive), ({ release }) => release?.())
+    const arrivedAt = clock.now()
+    // Not before the inputs have arrived: the session must stay usable for the refusal.
+    const wanted = AbortSignal.any([over, eviction.signal])
+    const slot = await withDeadline(clock, COMPILE_QUEUE_MAX_MS, wanted, (signal) => admission.acquire(signal))
+    const begun = clock.now()
+    const counted = slot.recalled === undefined ? 1 : 0
+    this.#running += counted
+    if (action.resources) this.#heavy.add(eviction)
+    cleanup.defer(() => {
+      this.#running -= counted
+      this.#heavy.delete(eviction)
+      slot.release()
+    })
+    const until = slot.recalled === undefined ? wanted : AbortSignal.any([wanted, slot.recalled])
+    const wallMs = action.resources?.limits.wallMs ?? COMPILE_WALL_MAX_MS
+    const result = await withDeadline(clock, wallMs + COMPILE_GRACE_MS, until, action.run)
+    this.#components.onPeakMemory?.(result.usage.maxRssBytes)
+    this.#components.onServed?.(session.peer, result.usage.userMs + result.usage.systemMs)
+    const sandboxMs = Math.max(0, clock.now() - begun - result.usage.wallMs)
+    return { result, queuedMs: begun - arrivedAt, sandboxMs, cached: false }
   }
 
   #admit(peer: PeerId, { unaskedBytes, preemptible, queues }: WorkRequest): Admitted | WorkerRefusal {
@@ -243,21 +238,13 @@ async function sendResult(
 ): Promise<void> {
   const reply = { ...result, ...times, status: 'done', cached, kept } as const
   const total = result.outputs.reduce((sum, { bytes }) => sum + bytes.length, 0)
-  if (total <= OUTPUTS_IN_HEADER_MAX_BYTES) {
-    const outputs = result.outputs.map(({ path, bytes }) => ({
-      path,
-      bytes: bytes.length,
-      sentBytes: 0,
-      content: bytes,
-    }))
-    await session.write(encodeCompileReply({ ...reply, outputs }), signal)
-    return
-  }
-  const packed = await Promise.all(result.outputs.map(({ bytes }) => compress(bytes)))
+  const isInline = total <= OUTPUTS_IN_HEADER_MAX_BYTES
+  const packed = isInline ? [] : await Promise.all(result.outputs.map(({ bytes }) => compress(bytes)))
   const outputs = result.outputs.map(({ path, bytes }, index) => ({
     path,
     bytes: bytes.length,
     sentBytes: packed[index]?.length ?? 0,
+    ...(isInline && { content: bytes }),
   }))
   await session.write(encodeCompileReply({ ...reply, outputs }), signal)
   for (const bytes of packed) await sendBytes(session, bytes, signal)

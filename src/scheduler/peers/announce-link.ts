@@ -1,7 +1,7 @@
 import { withDeadline } from '../../base/async/deadline.ts'
 import { pause } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
-import { messageOf } from '../../base/errors.ts'
+import { messageOf, toError } from '../../base/errors.ts'
 import { ANNOUNCE_INTERVAL_MS, ANNOUNCE_OPEN_MS, ANNOUNCE_WRITE_MS } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import { ANNOUNCE_PROTOCOL, type Announcement } from '../../protocols/announcement.ts'
@@ -24,16 +24,19 @@ const STUCK = new Error(`the peer took no frame for ${ANNOUNCE_WRITE_MS} ms`)
 export class AnnounceLink {
   readonly #components: AnnounceLinkComponents
   readonly #peer: PeerId
-  readonly #pending = new Latest<Announcement>()
   readonly #stopping = new AbortController()
-  readonly #loop: Promise<void>
+  /** Resolves when the peer has read that this node is leaving, or the link is stopped. */
+  readonly ended: Promise<void>
+  /** The unsent announcement. A newer one replaces it, so a slow peer skips some instead of queueing them. */
+  #pending: Announcement | undefined
+  #wake: (() => void) | undefined
   /** A frame that the peer has not taken yet, and since when. */
   #writing: { readonly session: MeshSession; readonly since: number } | undefined
 
   constructor(components: AnnounceLinkComponents, { peer }: { readonly peer: PeerId }) {
     this.#components = components
     this.#peer = peer
-    this.#loop = this.#run(this.#stopping.signal)
+    this.ended = this.#run(this.#stopping.signal)
   }
 
   /**
@@ -41,20 +44,17 @@ export class AnnounceLink {
    * session.
    */
   offer(announcement: Announcement): void {
-    this.#pending.offer(announcement)
+    this.#pending = announcement
+    this.#wake?.()
     const { session, since = Number.POSITIVE_INFINITY } = this.#writing ?? {}
     // Checked here, because a timer for each frame would cost more than the frame.
     if (this.#components.clock.now() - since >= ANNOUNCE_WRITE_MS) session?.abort(STUCK)
   }
 
-  /** Resolves when the peer has read that this node is leaving, or the link is stopped. */
-  get ended(): Promise<void> {
-    return this.#loop
-  }
-
   async stop(): Promise<void> {
     this.#stopping.abort(STOPPED)
-    await this.#loop
+    this.#wake?.()
+    await this.ended
   }
 
   async #run(stopping: AbortSignal): Promise<void> {
@@ -72,12 +72,16 @@ export class AnnounceLink {
 
   /** Sends announcements over one session until that fails, or this node leaves. */
   async #announce(stopping: AbortSignal): Promise<void> {
-    const { clock } = this.#components
-    const session = await this.#open(stopping)
+    const { clock, mesh } = this.#components
+    const session = await withDeadline(clock, ANNOUNCE_OPEN_MS, stopping, async (signal) => {
+      const opened = await mesh.open(this.#peer, ANNOUNCE_PROTOCOL, signal)
+      if (signal.aborted) opened.abort(STOPPED) // It opened after the deadline.
+      return opened
+    })
     let before: Announcement | undefined
     try {
       while (before?.unavailable !== 'leaving') {
-        const announcement = await this.#pending.take(stopping)
+        const announcement = await this.#takePending(stopping)
         const frame = encodeAnnouncement(announcement, before)
         before = announcement
         this.#writing = { session, since: clock.now() }
@@ -88,51 +92,18 @@ export class AnnounceLink {
       await session.read(0, stopping) // The peer closes its side once it has read everything.
     } catch (error) {
       this.#writing = undefined
-      session.abort(error instanceof Error ? error : new Error(messageOf(error)))
+      session.abort(toError(error))
       throw error
     }
   }
 
-  async #open(stopping: AbortSignal): Promise<MeshSession> {
-    const { clock, mesh } = this.#components
-    return withDeadline(clock, ANNOUNCE_OPEN_MS, stopping, async (signal) => {
-      const session = await mesh.open(this.#peer, ANNOUNCE_PROTOCOL, signal)
-      if (signal.aborted) session.abort(STOPPED) // It opened after the deadline.
-      return session
-    })
-  }
-}
-
-/**
- * A mailbox for one value and one reader. A newer value replaces an unread one, so a slow reader skips instead of
- * queueing.
- */
-class Latest<T> {
-  #offered: { readonly value: T } | undefined
-  #wake: (() => void) | undefined
-
-  offer(value: T): void {
-    this.#offered = { value }
-    this.#wake?.()
-  }
-
-  /** Takes the latest value, waiting for one if necessary. Rejects with `signal.reason`. */
-  async take(signal: AbortSignal): Promise<T> {
-    while (this.#offered === undefined) await this.#offer(signal)
-    const { value } = this.#offered
-    this.#offered = undefined
-    return value
-  }
-
-  async #offer(signal: AbortSignal): Promise<void> {
-    signal.throwIfAborted()
-    await new Promise<void>((resolve, reject) => {
-      const onAbort = () => reject(signal.reason)
-      signal.addEventListener('abort', onAbort, { once: true })
-      this.#wake = () => {
-        signal.removeEventListener('abort', onAbort)
-        resolve()
-      }
-    })
+  async #takePending(stopping: AbortSignal): Promise<Announcement> {
+    while (this.#pending === undefined) {
+      stopping.throwIfAborted()
+      await new Promise<void>((resolve) => (this.#wake = resolve))
+    }
+    const announcement = this.#pending
+    this.#pending = undefined
+    return announcement
   }
 }

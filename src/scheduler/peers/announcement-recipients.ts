@@ -1,5 +1,3 @@
-import { RunningTasks } from '../../base/async/running-tasks.ts'
-import type { Clock } from '../../base/clock.ts'
 import {
   ANNOUNCE_IDLE_MS,
   ANNOUNCE_RESTING_AT_ONCE,
@@ -7,18 +5,14 @@ import {
   MESH_IDLE_AFTER_MS,
 } from '../../base/limits/idle-limits.ts'
 import { ANNOUNCE_INTERVAL_MS, PEERS_MAX } from '../../base/limits/limits.ts'
-import type { Logger } from '../../base/log.ts'
 import type { NodeDescription } from '../../protocols/announcement.ts'
-import type { Mesh, PeerId } from '../../protocols/mesh.ts'
-import { AnnounceLink } from './announce-link.ts'
+import type { PeerId } from '../../protocols/mesh.ts'
+import { AnnounceLink, type AnnounceLinkComponents } from './announce-link.ts'
 import type { LoadInterest } from './load-interest.ts'
 import type { PeerTable } from './peer-table.ts'
 import type { RecentClients } from './recent-clients.ts'
 
-export interface AnnouncementRecipientsComponents {
-  readonly clock: Clock
-  readonly log: Logger
-  readonly mesh: Pick<Mesh, 'open'>
+export interface AnnouncementRecipientsComponents extends AnnounceLinkComponents {
   readonly peers: Pick<PeerTable, 'get'>
   readonly clients: Pick<RecentClients, 'has'>
   readonly loadInterest: Pick<LoadInterest, 'isActive'>
@@ -41,7 +35,6 @@ export class AnnouncementRecipients {
   readonly #components: AnnouncementRecipientsComponents
   /** One per connected peer, at most PEERS_MAX. */
   readonly #recipients = new Map<PeerId, Recipient>()
-  readonly #ending = new RunningTasks()
   #isLeaving = false
   /** When a peer last joined, or some node had a build or a watcher. */
   #activeAt = Number.NEGATIVE_INFINITY
@@ -71,16 +64,11 @@ export class AnnouncementRecipients {
     this.#send([recipient])
   }
 
-  remove(peer: PeerId): void {
+  /** Resolves when its link has stopped. */
+  async remove(peer: PeerId): Promise<void> {
     const recipient = this.#recipients.get(peer)
-    if (recipient === undefined) return
     this.#recipients.delete(peer)
-    this.#ending.track(recipient.link.stop())
-  }
-
-  /** Resolves when the links to removed peers have stopped. */
-  ended(): Promise<void> {
-    return this.#ending.ended()
+    await recipient?.link.stop()
   }
 
   send(audience: AnnouncementAudience): void {
@@ -111,10 +99,8 @@ export class AnnouncementRecipients {
     }
     const soon = { ...fields, nextMs: ANNOUNCE_INTERVAL_MS }
     if (fields.attentive || recipients.some(({ peer }) => this.#needsEveryBeat(peer))) this.#activeAt = now
-    const later = {
-      ...fields,
-      nextMs: Math.max(restMs(this.#recipients.size), this.#isIdle(now) ? ANNOUNCE_IDLE_MS : 0),
-    }
+    const nextMs = Math.max(restMs(this.#recipients.size), this.#isIdle(now) ? ANNOUNCE_IDLE_MS : 0)
+    const later = { ...fields, nextMs }
     for (const recipient of recipients) {
       const announcement = this.#needsEveryBeat(recipient.peer) ? soon : later
       recipient.dueAt = now + announcement.nextMs

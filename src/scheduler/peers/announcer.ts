@@ -1,7 +1,7 @@
 import { withDeadline } from '../../base/async/deadline.ts'
 import { pause } from '../../base/async/repeat.ts'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
-import { messageOf } from '../../base/errors.ts'
+import { messageOf, toError } from '../../base/errors.ts'
 import { ANNOUNCE_NEWS_PER_PEER_MS } from '../../base/limits/idle-limits.ts'
 import {
   ANNOUNCE_COALESCE_MS,
@@ -57,10 +57,7 @@ export class Announcer {
     if (!this.#handles) mesh.handle(ANNOUNCE_PROTOCOL, (session) => this.#listen(session)) // A handler cannot be removed.
     this.#handles = true
     this.#unsubscribes = [
-      mesh.subscribe({
-        connected: (peer) => this.#connected(peer),
-        disconnected: (peer) => this.#disconnected(peer),
-      }),
+      mesh.subscribe({ connected: (peer) => this.#connected(peer), disconnected: (peer) => this.#disconnected(peer) }),
       loadInterest.subscribe(() => this.#askForNews()),
     ]
     for (const peer of mesh.connected()) this.#connected(peer)
@@ -72,17 +69,16 @@ export class Announcer {
     this.#stopping.abort(STOPPED)
     this.#wake.abort(WOKEN)
     for (const unsubscribe of this.#unsubscribes) unsubscribe()
-    for (const peer of this.#recipients.peers) this.#recipients.remove(peer)
+    for (const peer of this.#recipients.peers) this.#ending.track(this.#recipients.remove(peer))
     for (const session of this.#incoming.values()) session.abort(STOPPED)
-    await Promise.all([this.#loop, this.#recipients.ended(), this.#ending.ended()])
+    await Promise.all([this.#loop, this.#ending.ended()])
     this.#loop = undefined
   }
 
   /** Tells the peers that this node stops on purpose, so that they do not report it as lost. */
   async leave(): Promise<void> {
-    const leaving = withDeadline(this.#components.clock, ANNOUNCE_INTERVAL_MS, undefined, () =>
-      this.#recipients.leave(),
-    )
+    const { clock } = this.#components
+    const leaving = withDeadline(clock, ANNOUNCE_INTERVAL_MS, undefined, () => this.#recipients.leave())
     await leaving.catch(() => undefined) // A silent peer must not delay the stop any longer.
   }
 
@@ -148,7 +144,7 @@ export class Announcer {
   }
 
   #disconnected(peer: PeerId): void {
-    this.#recipients.remove(peer)
+    this.#ending.track(this.#recipients.remove(peer))
     this.#components.peers.disconnected(peer)
   }
 
@@ -158,9 +154,7 @@ export class Announcer {
     this.#incoming.get(session.peer)?.abort(new Error('replaced by a newer session'))
     if (!this.#incoming.has(session.peer) && this.#incoming.size >= PEERS_MAX) return session.abort(FULL)
     this.#incoming.set(session.peer, session)
-    const receiving = this.#receive(session, this.#stopping.signal)
-    this.#ending.track(receiving)
-    await receiving
+    await this.#ending.track(this.#receive(session, this.#stopping.signal))
   }
 
   async #receive(session: MeshSession, stopping: AbortSignal): Promise<void> {
@@ -183,7 +177,7 @@ export class Announcer {
       }
     } catch (error) {
       log.debug('a peer ended its announcements', { peer: session.peer, why: messageOf(error) })
-      session.abort(error instanceof Error ? error : new Error(messageOf(error)))
+      session.abort(toError(error))
     } finally {
       if (this.#incoming.get(session.peer) === session) this.#incoming.delete(session.peer)
     }

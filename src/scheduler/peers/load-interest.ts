@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts'
 import { LOAD_ANNOUNCED_MS, LOAD_INTEREST_MS } from '../../base/limits/idle-limits.ts'
+import type { PeerTable } from './peer-table.ts'
 
 /**
  * Tracks whether this node needs current load figures from its peers: for a build, or for somebody who watches the
@@ -51,4 +52,15 @@ export class LoadInterest {
       this.#endedAt = this.#clock.now()
     }
   }
+}
+
+/** Whether anybody builds or watches, on this machine or on a peer. */
+export function isMeshInUse(own: LoadInterest, peers: PeerTable): boolean {
+  return own.isActive || peers.alive().some(({ announcement }) => announcement.attentive)
+}
+
+/** Calls `listener` when such a use begins, and again with each announcement of a peer that is in use. */
+export function onMeshUse(own: LoadInterest, peers: PeerTable, listener: () => void): void {
+  own.subscribe(listener)
+  peers.subscribe({ changed: (peer) => peers.get(peer)?.announcement.attentive && listener() })
 }

@@ -111,10 +111,10 @@ export class PeerTable {
   heard(peer: PeerId, announcement: Announcement): boolean {
     const entry = this.#enter(peer)
     if (entry === undefined) return false
-    const joins = !this.#joined(entry)
+    const joins = entry.announcement === undefined
     const silenceMs = Math.min(announcement.nextMs, ANNOUNCE_RESTING_MAX_MS) - ANNOUNCE_INTERVAL_MS
     Object.assign(entry, { announcement, heardAt: this.#now() + Math.max(0, silenceMs), quiet: false })
-    if (this.#joined(entry)) this.#notify(joins ? 'joined' : 'changed', peer)
+    this.#notify(joins ? 'joined' : 'changed', peer)
     return true
   }
 
@@ -124,7 +124,7 @@ export class PeerTable {
     if (entry === undefined) return false
     if (entry.brokenAt !== undefined) entry.heardAt = this.#now() // A handshake is a sign of life.
     entry.brokenAt = undefined
-    if (this.#joined(entry)) this.#notify('changed', peer)
+    if (entry.announcement) this.#notify('changed', peer)
     return true
   }
 
@@ -133,7 +133,7 @@ export class PeerTable {
     const entry = this.#entries.get(peer)
     if (entry === undefined || entry.brokenAt !== undefined) return
     entry.brokenAt = this.#now()
-    if (this.#joined(entry)) this.#notify('changed', peer)
+    if (entry.announcement) this.#notify('changed', peer)
   }
 
   failed(peer: PeerId): void {
@@ -165,7 +165,7 @@ export class PeerTable {
       if (isGone(entry, now)) this.#remove(peer, entry)
       else if (!entry.quiet && now - entry.heardAt >= PEER_QUIET_MS) {
         entry.quiet = true
-        if (this.#joined(entry)) this.#notify('changed', peer)
+        if (entry.announcement) this.#notify('changed', peer)
       }
     }
   }
@@ -217,12 +217,8 @@ export class PeerTable {
     return entry
   }
 
-  #joined({ announcement }: Entry): boolean {
-    return announcement !== undefined
-  }
-
   #remove(peer: PeerId, entry: Entry): void {
-    const joined = this.#joined(entry)
+    const joined = entry.announcement !== undefined
     entry.announcement = undefined
     // A connected peer may still announce itself again.
     if (entry.brokenAt !== undefined) this.#entries = new Map([...this.#entries].filter(([id]) => id !== peer))

@@ -1,6 +1,4 @@
-import type { Clock } from '../../base/clock.ts'
-import type { Logger } from '../../base/log.ts'
-import type { StateFile } from '../../base/state/saved-state.ts'
+import type { SavedStateComponents, StateFile } from '../../base/state/saved-state.ts'
 import { NoticeBoard, type PostedAccusation } from '../../cache/mesh/notice-board.ts'
 import { NoticeExchange } from '../../cache/mesh/notice-exchange.ts'
 import type { Signatures } from '../../cache/mesh/signatures.ts'
@@ -10,13 +8,11 @@ import type { KeyRule } from '../../protocols/notices.ts'
 import type { Producer } from '../../protocols/producer.ts'
 import { DistrustedPeers } from './distrusted-peers.ts'
 import { PeerNames } from './peer-names.ts'
-import type { KnownPeer, PeerTable } from './peer-table.ts'
+import type { PeerTable } from './peer-table.ts'
 
 type FileName = 'distrusted-peers.cbor' | 'peer-names.cbor' | 'notices.cbor'
 
-export interface ProvenanceComponents {
-  readonly clock: Clock
-  readonly log: Logger
+export interface ProvenanceComponents extends Omit<SavedStateComponents, 'file'> {
   readonly mesh: Pick<Mesh, 'self' | 'open' | 'handle' | 'subscribe'>
   readonly peers: Pick<PeerTable, 'alive' | 'get' | 'subscribe'>
   readonly signatures: Signatures
@@ -26,30 +22,16 @@ export interface ProvenanceComponents {
 }
 
 /** Whom this node distrusts, and what it has heard from the mesh about producers and replaced results. */
-export interface Provenance {
-  readonly distrusted: DistrustedPeers
-  readonly notices: Pick<NoticeBoard, 'accusations' | 'subscribe'>
-  readonly names: Pick<PeerNames, 'get' | 'all'>
-  /** The members of the mesh that are not distrusted. */
-  trustedPeers(): readonly KnownPeer[]
-  /** The accusations that neither their author nor this node's user has lifted. */
-  standingAccusations(): readonly PostedAccusation[]
-  /** Tells the mesh that a result has been replaced. */
-  announce(rule: KeyRule): void
-  /** Remembers the name of a used result's producer, unless the machine itself has told another. */
-  noteProducer(producer: Producer): void
-  stop(): Promise<void>
-}
+export type Provenance = ReturnType<typeof createProvenance>
 
 /** Connects the record of distrusted peers and the mesh's notices to the rules of the cache. */
-export function createProvenance(components: ProvenanceComponents): Provenance {
+export function createProvenance(components: ProvenanceComponents) {
   const { clock, log, mesh, peers, signatures, rules, stateFile } = components
   const saved = (name: FileName) => ({ clock, log, rules, file: stateFile(name) })
   const distrusted = new DistrustedPeers(saved('distrusted-peers.cbor'))
   const names = new PeerNames(saved('peer-names.cbor'))
   const ignores = (author: string) => distrusted.has(author)
   const board = new NoticeBoard({ ...saved('notices.cbor'), self: mesh.self, signatures, ignores })
-  const trustedPeers = () => peers.alive().filter(({ id }) => !distrusted.has(id))
   // A distrusted peer is told too, so that it stops serving its own results. What it says itself is ignored.
   const exchange = new NoticeExchange({
     ...{ clock, log, mesh, board, rules, ignores },
@@ -91,13 +73,17 @@ export function createProvenance(components: ProvenanceComponents): Provenance {
     distrusted,
     notices: board,
     names,
-    trustedPeers,
+    /** The members of the mesh that are not distrusted. */
+    trustedPeers: () => peers.alive().filter(({ id }) => !distrusted.has(id)),
+    /** The accusations that neither their author nor this node's user has lifted. */
     standingAccusations: () => heard(distrusted, board).filter(({ liftedAt }) => liftedAt === undefined),
-    announce: (rule) => {
+    /** Tells the mesh that a result has been replaced. */
+    announce: (rule: KeyRule) => {
       board.replace(rule)
       exchange.changed()
     },
-    noteProducer: (producer) => {
+    /** Remembers the name of a used result's producer, unless the machine itself has told another. */
+    noteProducer: (producer: Producer) => {
       if (names.get(producer.id) === undefined) names.learn(producer)
     },
     stop: async () => {

@@ -9,19 +9,15 @@ const FAILURES_MAX = 16
 /** A smaller count is treated as 0. */
 const FORGOTTEN = 0.01
 
-interface Failures {
-  readonly count: number
-  readonly at: number
-}
-
 /** Counts each peer's recent failures. The count outlives connections, or a crash would reset it. */
 export class Reputation {
-  readonly #failures = lruCache<PeerId, Failures>(PEERS_MAX)
+  readonly #failures = lruCache<PeerId, { readonly count: number; readonly at: number }>(PEERS_MAX)
 
   /** Recent failures, decayed to `now`. */
   failures(peer: PeerId, now: number): number {
     const known = this.#failures.peek(peer)
-    return known === undefined ? 0 : decayed(known, now)
+    const left = known === undefined ? 0 : known.count * 0.5 ** ((now - known.at) / REPUTATION_HALF_LIFE_MS)
+    return left > FORGOTTEN ? left : 0
   }
 
   failed(peer: PeerId, now: number): void {
@@ -36,9 +32,4 @@ export class Reputation {
   #set(peer: PeerId, count: number, now: number): void {
     this.#failures.set(peer, count > FORGOTTEN ? { count, at: now } : undefined)
   }
-}
-
-function decayed({ count, at }: Failures, now: number): number {
-  const left = count * 0.5 ** ((now - at) / REPUTATION_HALF_LIFE_MS)
-  return left > FORGOTTEN ? left : 0
 }

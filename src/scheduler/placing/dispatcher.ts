@@ -77,7 +77,9 @@ export interface DispatchJob extends Omit<PlacementJob, 'beforeMs' | 'tried'> {
   readonly giveWay?: () => void
 }
 
-interface WaitingJob extends DispatchJob, Queued, Pick<PlacementJob, 'tried'> {
+type TriedJob = DispatchJob & Pick<PlacementJob, 'tried'>
+
+interface WaitingJob extends TriedJob, Queued {
   readonly settle: (assignment: Assignment) => void
 }
 
@@ -296,12 +298,9 @@ export class Dispatcher {
   #place(job: TriedJob, beforeMs: number, peers: readonly PlacementPeer[]): Placement {
     const { relativeSpeeds, random, arrivals } = this.#components
     const { only, remoteOnly, tried } = job
-    const placement = place(
-      { ...job, beforeMs: beforeMs + (job.backlogMs?.() ?? 0) },
-      peers,
-      { freeCores: this.#freeCores(job), relativeSpeed: relativeSpeeds.local },
-      random,
-    )
+    const placed = { ...job, beforeMs: beforeMs + (job.backlogMs?.() ?? 0) }
+    const local = { freeCores: this.#freeCores(job), relativeSpeed: relativeSpeeds.local }
+    const placement = place(placed, peers, local, random)
     if (placement.to !== 'local') return placement
     const allowed = allowedPeers(job, peers)
     const lacksToolchain = tried.size === 0 && allowed.length > 0 && !allowed.some((peer) => canRun(peer, job))
@@ -329,17 +328,13 @@ export class Dispatcher {
   #lease(id: PeerId, job: DispatchJob, peers: readonly PlacementPeer[]): Lease | undefined {
     const peer = peers.find((each) => each.id === id)
     if (peer === undefined) return undefined
-    const { keepsSlot = false } = job
-    const held = this.#loads.hold(peer, {
-      costMs: job.costMs,
-      memoryBytes: job.memoryBytes,
-      isLent: isPreemptible(job) && !keepsSlot,
-    })
+    const { keepsSlot = false, costMs, memoryBytes } = job
+    const held = this.#loads.hold(peer, { costMs, memoryBytes, isLent: isPreemptible(job) && !keepsSlot })
     const lease: Lease = {
       to: 'peer',
       peer: id,
       keepsSlot,
-      expectedMs: expectedMs(peer, job.costMs),
+      expectedMs: expectedMs(peer, costMs),
       waits: () => held.position() >= capacity(peer),
       refused: () => this.#loads.noteRefusal(id, freeSlots(peer) > peer.lent ? 'nothing' : 'slots'),
       release: () => {
@@ -351,5 +346,3 @@ export class Dispatcher {
     return lease
   }
 }
-
-type TriedJob = DispatchJob & Pick<PlacementJob, 'tried'>

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts'
 import { lruCache } from '../../base/collections/lru-cache.ts'
 import { AHEAD_PEER_REST_MS } from '../../base/limits/ahead-limits.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
-import type { AnnouncedToolchain, Announcement } from '../../protocols/announcement.ts'
+import type { Announcement } from '../../protocols/announcement.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { KnownPeer } from '../peers/peer-table.ts'
 import type { PeerToolchains } from './compatible-terms.ts'
@@ -75,10 +75,7 @@ export class PeerLoads {
   readonly #held = lruCache<PeerId, Set<Held>>(PEERS_MAX)
   readonly #refusals = lruCache<PeerId, Pick<PlacementPeer, 'lends'> & { readonly until: number }>(PEERS_MAX)
   /** Cached by the announced list, which stays the same object until it changes. */
-  readonly #toolchainIds = new WeakMap<
-    readonly AnnouncedToolchain[],
-    { readonly tools: unknown; readonly ids: PeerToolchains }
-  >()
+  readonly #toolchainIds = new WeakMap<Announcement['toolchains'], { tools: unknown; ids: PeerToolchains }>()
 
   constructor(components: PeerLoadsComponents) {
     this.#components = components
