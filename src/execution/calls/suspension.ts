@@ -1,5 +1,6 @@
 import type { Slot, Slots } from '../../base/async/slots.ts'
 import { untilAborted } from '../../base/async/until-aborted.ts'
+import { lazy } from '../../base/collections/memoize.ts'
 
 /** Whether a launcher is stopped, as by Ctrl-Z. That may last for days, so it gives up what other builds wait for. */
 export class Suspension {
@@ -34,11 +35,7 @@ interface Suspendable {
 
 /** Wraps `release` so that it runs only once: when the result is called, or earlier if the launcher is suspended. */
 export function releasedOnSuspension(launcher: Suspendable | undefined, release: () => void): () => void {
-  let isHeld = true
-  const once = () => {
-    if (isHeld) release()
-    isHeld = false
-  }
+  const once = lazy(release)
   const cancel = launcher?.suspension?.when(true, once)
   return () => {
     cancel?.()

@@ -5,7 +5,7 @@ import { NOT_SHARED } from '../../cache/sharing.ts'
 import type { QuietTimes } from '../../cache/store/quiet-times.ts'
 import { callOf, type RunForGuess } from '../calls/call.ts'
 import type { StoredCall } from '../serving/components.ts'
-import { type SecondKeyComponents, storeSecondKeys } from '../serving/second-keys.ts'
+import { type SecondKeyComponents, storeSecondKeys } from '../serving/store.ts'
 import type { PlanningComponents } from './components.ts'
 import { jobOf } from './job.ts'
 

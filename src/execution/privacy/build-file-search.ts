@@ -1,6 +1,6 @@
 import { type Dirent, existsSync, readdirSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { lruCache } from '../../base/collections/lru-cache.ts'
+import { type LruCache, lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert, memoize } from '../../base/collections/memoize.ts'
 import { statStamp } from '../../base/files/file-stamp.ts'
 import { ifThere } from '../../base/files/if-there.ts'
@@ -28,18 +28,12 @@ const wildcardTest = memoize((pattern: string) => {
   return (name: string) => expression.test(name)
 }, WILDCARDS_MAX)
 
-/** A file's words are kept while it is unchanged. */
-export class BuildFileCache {
-  readonly #files = lruCache<string, { readonly words: BuildFileWords; readonly bytes: number }>(
-    FILE_MAX_BYTES,
-    ({ bytes }) => bytes,
-  )
-
-  wordsOf(path: string, stamp: string, bytes: number): BuildFileWords {
-    const read = () => ({ words: buildFileWords(textAtStart(path, FILE_MAX_BYTES)), bytes })
-    return getOrInsert(this.#files, `${path} ${stamp}`, read).words
-  }
+/** The words of files by path and stamp, so that they are kept while a file is unchanged. */
+export function buildFileCache(): LruCache<string, { readonly words: BuildFileWords; readonly bytes: number }> {
+  return lruCache(FILE_MAX_BYTES, ({ bytes }) => bytes)
 }
+
+type BuildFileCache = ReturnType<typeof buildFileCache>
 
 /** One run of a build tool, as far as it is known. */
 interface Scope {
@@ -113,7 +107,8 @@ export class BuildFileSearch {
     const stat = this.marked !== undefined || DEPENDENCY_FILE.test(path) ? undefined : fileStat(path)
     if (stat === undefined || !this.#isNew(`${scope.cwd}\0${path}\0${statStamp(stat)}`)) return
     this.#check(dirname(this.#realPath(path)))
-    this.#addWords(this.#cache.wordsOf(path, statStamp(stat), stat.size), scope, dirname(path))
+    const read = () => ({ words: buildFileWords(textAtStart(path, FILE_MAX_BYTES)), bytes: stat.size })
+    this.#addWords(getOrInsert(this.#cache, `${path} ${statStamp(stat)}`, read).words, scope, dirname(path))
   }
 
   /** A relative path may start at the build tool's directory, or at `home`, that of the file. */

@@ -10,6 +10,7 @@ import {
   type StorageEnvironment,
   storageEnvironment,
 } from '../../cache/remote/storage-environment.ts'
+import type { Call } from '../calls/call.ts'
 
 const isEnvironment = (value: unknown): value is StorageEnvironment =>
   typeof value === 'object' && value !== null && Object.values(value).every(text)
@@ -48,11 +49,7 @@ export function namedByCall(env: ReadonlyMap<string, string>, cwd: string): Name
 }
 
 /** A call may name another key, peer or storage than its build, or be read-only. Clearing a variable changes nothing. */
-export function withinBuild(
-  build: NamedDestinations,
-  env: ReadonlyMap<string, string>,
-  cwd: string,
-): NamedDestinations {
+export function withinBuild(build: NamedDestinations, env: Call['env'], cwd: string): NamedDestinations {
   const [key, mode] = [DESTINATION_VARIABLES.meshKey, DESTINATION_VARIABLES.storageMode].map((name) => env.get(name))
   const storage = storageWithinBuild(build.storage, env, cwd)
   return {

@@ -5,7 +5,7 @@ import { programName } from '../../base/programs/program-name.ts'
 import { findParent } from '../../base/system/parent-processes.ts'
 import { unnoted } from '../../inputs/dependencies.ts'
 import type { Call } from '../calls/call.ts'
-import { BuildFileCache, BuildFileSearch } from './build-file-search.ts'
+import { BuildFileSearch, buildFileCache } from './build-file-search.ts'
 
 /** The command that the user gave `hgbuild`. */
 export interface BuildCommand {
@@ -20,7 +20,7 @@ const REUSE_FACTOR = 100
 
 /** Finds the marked directory that a call's build names. Generators run unseen, so any of its sources may come from there. */
 export function namedMarkers({ clock, log }: { readonly clock: Pick<Clock, 'now'>; readonly log: Logger }) {
-  const cache = new BuildFileCache()
+  const cache = buildFileCache()
   const searches = lruCache<string, { readonly search: BuildFileSearch; validUntil: number }>(SEARCHES_MAX)
   return ({ hello, env, options, launcher }: Call, command: BuildCommand | undefined): string | undefined => {
     const began = clock.now()

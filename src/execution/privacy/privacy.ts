@@ -4,10 +4,10 @@ import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
+import type { Action } from '../../contract/action.ts'
 import type { Call } from '../calls/call.ts'
 import type { FilesRead } from '../calls/job-log.ts'
 import { foldersIn, type NamedPathsOf } from '../calls/named-paths.ts'
-import type { RemoteRequest, Shipment } from '../remote/shipment.ts'
 import { CallInputs, type RecordedInputs, type RepeatedInputs, resolvedPath } from './call-inputs.ts'
 import type { BuildDestinations, Destinations } from './destinations.ts'
 import { wordsIn } from './file-parts.ts'
@@ -47,10 +47,8 @@ const BUILDS_MAX = 256
 const PSEUDO_FILES: ReadonlySet<string> = new Set(['<built-in>', '<command line>', '<command-line>'])
 
 /** The parts of an action that tell which files it reads. */
-interface ActionSources {
-  readonly command: Pick<RemoteRequest, 'args'>
-  readonly inputs: Shipment | undefined
-  readonly origins?: readonly string[] | undefined
+interface ActionSources extends Pick<Action, 'inputs' | 'origins'> {
+  readonly command: Pick<Action['command'], 'args'>
 }
 
 export interface JobSources {

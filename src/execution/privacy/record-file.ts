@@ -139,11 +139,8 @@ export class RecordFile<Change> {
   readonly #fail = (cause: unknown): void => {
     const { name, file } = this.#init.kind
     this.#whyFailing ??= messageOf(cause)
-    if (!this.#hasWarned)
-      this.#components.log.warn(`the ${name} is unavailable; what depends on it stays on this machine`, {
-        file,
-        why: this.#whyFailing,
-      })
+    const warning = `the ${name} is unavailable; what depends on it stays on this machine`
+    if (!this.#hasWarned) this.#components.log.warn(warning, { file, why: this.#whyFailing })
     this.#hasWarned = true
     this.#scheduleWrite()
   }

@@ -65,7 +65,7 @@ export class PendingOutputs {
   #isSameFolder(one: string, other: string): boolean {
     if (one === other) return true
     const [a, b] = [one, other].map((folder) => this.#components.files.stat(folder))
-    return typeof a === 'object' && typeof b === 'object' && a.dev === b.dev && a.ino === b.ino
+    return isFile(a) && isFile(b) && a.dev === b.dev && a.ino === b.ino
   }
 }
 

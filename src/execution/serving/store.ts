@@ -3,8 +3,8 @@ import { messageOf } from '../../base/errors.ts'
 import { type Moment, momentOf } from '../../cache/cacheable.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
-import { manifestResult } from '../../cache/manifests.ts'
-import { NOT_SHARED } from '../../cache/sharing.ts'
+import { manifestResult, type SecondKeyManifest, type SecondKeys } from '../../cache/manifests.ts'
+import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
 import { withDiagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import { UNPROVEN, type Uncached } from '../../cache/uncached.ts'
 import type { ActionIdentity, Finished, Job, LocalResult, Produced, Result } from '../../contract/action.ts'
@@ -12,7 +12,6 @@ import type { PeerId } from '../../protocols/mesh.ts'
 import type { JobPlace } from '../calls/job-log.ts'
 import type { ServingComponents } from './components.ts'
 import type { Search } from './search.ts'
-import { storeSecondKeys } from './second-keys.ts'
 
 /** A result, with what is known about storing it. */
 export interface Checked {
@@ -162,4 +161,33 @@ function overrule(
   for (const own of [identity, identity?.inDirectory?.()]) if (own) cacheRules.overrule(own.key, resultOf(), sharing)
   for (const each of to.alternatives ?? [])
     if (each.lookup) cacheRules.overrule(each.lookup.key, resultOf(each.toolchain), sharing)
+}
+
+export type SecondKeyComponents = Pick<ServingComponents, 'cache' | 'cacheRules' | 'privacy'>
+
+/** Stores the manifests that lead from a job's second keys to its stored result. Most are written when the build pauses. */
+export async function storeSecondKeys(
+  { cache, cacheRules, privacy }: SecondKeyComponents,
+  job: Job,
+  sharing: Sharing,
+  secondKeys: SecondKeys,
+  result: CompileResult,
+): Promise<void> {
+  const { isPrivate = false, replaces = false } = result
+  const store = async ({ sharedKeys, localKey, isConstant, ...manifest }: SecondKeyManifest) => {
+    const overrules = replaces && !isConstant
+    const key = isPrivate ? undefined : sharedKeys.find((each) => overrules || !cache.has?.(each))
+    if (key !== undefined) {
+      const shared = manifestResult(manifest, { isPrivate })
+      privacy.noteResults([key], job)
+      if (!overrules) return cache.storeLater(key, shared, 0, sharing)
+      cacheRules.overrule(key, shared, sharing)
+      await cache.store(key, { ...shared, replaces }, 0, undefined, sharing)
+    }
+    const local = manifestResult(manifest, { isPrivate: true })
+    if (cache.has?.(localKey))
+      return isConstant ? undefined : cache.storeLocally(localKey, { ...local, replaces: true }, 0)
+    if (isPrivate || !(isConstant || overrules)) await cache.storeLater(localKey, local, 0, NOT_SHARED)
+  }
+  await Promise.all(secondKeys.manifests(result).map(store))
 }

@@ -6,7 +6,7 @@ import type { Provenance } from '../../scheduler/peers/provenance.ts'
 import type { ResultChecks } from '../serving/components.ts'
 import type { CheckComponents } from './components.ts'
 import { Sampler } from './sampler.ts'
-import { isSavedLedger, SamplingLedger, type SamplingTotals } from './sampling-ledger.ts'
+import { isSavedLedger, SamplingLedger } from './sampling-ledger.ts'
 import { VerifiedBuilds } from './verified-builds.ts'
 import { correct, verify } from './verify.ts'
 
@@ -16,18 +16,10 @@ export interface VerificationComponents extends Omit<CheckComponents, 'ledger' |
   readonly file: StateFile
 }
 
-/** The checks, and what they have found. */
-export interface Verification extends ResultChecks {
-  readonly totals: Readonly<SamplingTotals>
-  readonly verified: VerifiedBuilds
-  /** The peers that were accused, suspected or quarantined since the last call, even before a restart. */
-  takeUnreported(): readonly string[]
-  /** The peers that gave a wrong result, but could not be quarantined for it. */
-  suspects(): readonly string[]
-  stop(): Promise<void>
-}
+export type Verification = ReturnType<typeof createVerification>
 
-export function createVerification(parts: VerificationComponents, init: { readonly sampling: boolean }): Verification {
+/** The checks, and what they have found. */
+export function createVerification(parts: VerificationComponents, init: { readonly sampling: boolean }) {
   const { provenance, self } = parts
   const { distrusted } = provenance
   const saved = new SavedState(parts, () => encode(ledger.saved()))
@@ -44,15 +36,20 @@ export function createVerification(parts: VerificationComponents, init: { readon
   heed()
   provenance.notices.subscribe(heed)
 
-  return {
-    totals: ledger.totals,
-    verified,
-    takeUnreported: () => ledger.takeUnreported(),
-    suspects: () => ledger.suspects(),
+  const checks: ResultChecks = {
     giveWay: () => sampler?.giveWay(),
     sample: async (job, result) => sampler?.sample(job, result),
     verify: (job, result) => verify(components, job, result),
     correct: (...withheld) => correct(components, ...withheld),
+  }
+  return {
+    ...checks,
+    totals: ledger.totals,
+    verified,
+    /** The peers that were accused, suspected or quarantined since the last call, even before a restart. */
+    takeUnreported: () => ledger.takeUnreported(),
+    /** The peers that gave a wrong result, but could not be quarantined for it. */
+    suspects: () => ledger.suspects(),
     async stop() {
       await sampler?.stop()
       await saved.flush()

@@ -193,12 +193,11 @@ export class Ahead implements BuildObserver {
       await this.#components.builds.over(stopping).catch(() => undefined)
       if (stopping.aborted) return
       this.#round = new AbortController()
-      const completed = await this.#compileAffected(AbortSignal.any([stopping, this.#round.signal])).catch(
-        (error: unknown) => {
-          this.#components.log.warn('nothing was compiled ahead', { why: messageOf(error) })
-          return true
-        },
-      )
+      const round = AbortSignal.any([stopping, this.#round.signal])
+      const completed = await this.#compileAffected(round).catch((error: unknown) => {
+        this.#components.log.warn('nothing was compiled ahead', { why: messageOf(error) })
+        return true
+      })
       this.#settleMs = completed ? SAVES_SETTLE_MS : Math.min(SAVES_SETTLE_MAX_MS, 2 * this.#settleMs)
       if (!completed) this.#awake.resolve()
     }
@@ -317,7 +316,7 @@ export class Ahead implements BuildObserver {
 
   async #compileOne(affected: Affected, job: DispatchJob, lease: Lease, signal: AbortSignal): Promise<Verdict> {
     const { clock, memory, compile } = this.#components
-    const { id, source, saved } = affected
+    const { id, saved } = affected
     const pastCompile = memory.pastCompile(id)
     if (pastCompile === undefined) {
       lease.release()
@@ -329,15 +328,12 @@ export class Ahead implements BuildObserver {
     try {
       const begunAt = clock.wallTime()
       let end = await attempt(lease)
-      for (
-        let tries = 1;
-        end.kind === 'nothing' && end.again && tries < TRIES_MAX && this.#hasMachine(job);
-        tries += 1
-      ) {
+      for (let tries = 1; tries < TRIES_MAX; tries += 1) {
+        if (end.kind !== 'nothing' || !end.again || !this.#hasMachine(job)) break
         this.#made.spent(end.costMs)
         end = await attempt(await this.#queue(job, signal))
       }
-      const verdict = this.#take(end, pastCompile, { source, saved, begunAt })
+      const verdict = this.#take(end, pastCompile, affected, begunAt)
       if (cancelled.signal.aborted) return verdict
       this.#done.set(id, begunAt)
       if (verdict === 'fine') this.#broken.delete(id)
@@ -350,7 +346,7 @@ export class Ahead implements BuildObserver {
     }
   }
 
-  #take(end: AheadEnd, pastCompile: PastCompile, { source, saved, begunAt }: Begun): Verdict {
+  #take(end: AheadEnd, pastCompile: PastCompile, { source, saved }: Affected, begunAt: number): Verdict {
     const { clock, news } = this.#components
     if (end.kind === 'ready' && !end.cached) {
       this.#made.add(pastCompile.step, { key: end.key, costMs: end.costMs, begunAt, readyAt: clock.wallTime() })
@@ -368,10 +364,6 @@ export class Ahead implements BuildObserver {
 }
 
 type Verdict = 'fine' | 'broken' | 'no-machine'
-
-interface Begun extends Pick<Affected, 'source' | 'saved'> {
-  readonly begunAt: number
-}
 
 const ANOTHER_BUILDS = new Error('something else is built')
 const KEPT_LOCAL = new Error('its project was built with --no-remote')

@@ -45,7 +45,7 @@ interface Ended {
 /** Remembers the compiles of recent builds: how to repeat each, and which files it read. */
 export class BuildMemory {
   readonly #components: BuildMemoryComponents
-  readonly #statements: Tables
+  readonly #tables: Tables
   /** The row ids of the projects' own files. */
   readonly #files = new Map<string, number>()
   /** When something in each directory was last built. */
@@ -61,20 +61,20 @@ export class BuildMemory {
 
   constructor(components: BuildMemoryComponents) {
     this.#components = components
-    this.#statements = components.database
-    this.#statements.onReset(() => this.#files.clear())
+    this.#tables = components.database
+    this.#tables.onReset(() => this.#files.clear())
   }
 
   /** Loads what earlier runs of the node stored. */
   start(): void {
     this.#transaction(() => {
       this.#prune()
-      const paths = new Map(
-        this.#statements.all('SELECT id, path FROM files').map(({ id, path }) => [Number(id), String(path)]),
-      )
-      for (const [id, path] of paths) this.#files.set(path, id)
-      const folders = new Map(Array.from(paths, ([id, path]) => [id, posix.dirname(path)]))
-      for (const { reads, built_at } of this.#statements.all('SELECT reads, built_at FROM recipes')) {
+      const folders = new Map<number, string>()
+      for (const { id, path } of this.#tables.all('SELECT id, path FROM files')) {
+        this.#files.set(String(path), Number(id))
+        folders.set(Number(id), posix.dirname(String(path)))
+      }
+      for (const { reads, built_at } of this.#tables.all('SELECT reads, built_at FROM recipes')) {
         for (const id of numbersIn(reads)) this.#noteFolder(folders.get(id), Number(built_at))
       }
     })
@@ -85,7 +85,7 @@ export class BuildMemory {
     await this.#writing
     this.write()
     this.#finishForgetting()
-    this.#statements.close()
+    this.#tables.close()
   }
 
   /** Queues a compile, to be stored when the build pauses. */
@@ -129,7 +129,7 @@ export class BuildMemory {
     saved.delete(0)
     if (saved.size === 0) return []
     const latest = Math.max(...saves.values())
-    const rows = this.#statements.all(
+    const rows = this.#tables.all(
       'SELECT id, source, toolchain, cost_ms, built_at, reads FROM recipes WHERE built_at < ? AND vain <= ?',
       latest,
       AHEAD_SKIPPED_BUILDS,
@@ -137,25 +137,19 @@ export class BuildMemory {
     return rows.flatMap(({ id, source, toolchain, cost_ms, built_at, reads }) => {
       const later = among(saved, numbersIn(reads)).filter((path) => (saves.get(path) ?? 0) > Number(built_at))
       if (later.length === 0) return []
-      const costMs = Number(cost_ms)
-      return {
-        id: Number(id),
-        source: String(source),
-        toolchain: String(toolchain) as ToolchainId,
-        costMs,
-        saved: later,
-      }
+      const compile = { id: Number(id), source: String(source), toolchain: String(toolchain) as ToolchainId }
+      return { ...compile, costMs: Number(cost_ms), saved: later }
     })
   }
 
   pastCompile(id: number): PastCompile | undefined {
     if (!this.#finishForgetting()) return undefined
-    const [row] = this.#statements.all(
+    const [row] = this.#tables.all(
       'SELECT place, source, toolchain, cwd, words, reads, facts FROM recipes JOIN callers ON caller = callers.id WHERE recipes.id = ?',
       id,
     )
     if (row === undefined) return undefined
-    const facts = this.#statements.read<Omit<RecalledHello, 'cwd' | 'args'>>(() => JSON.parse(String(row['facts'])))
+    const facts = this.#tables.read<Omit<RecalledHello, 'cwd' | 'args'>>(() => JSON.parse(String(row['facts'])))
     if (facts === undefined) return undefined
     const hello = { ...facts, cwd: String(row['cwd']), args: nulSeparated(row['words']) }
     const files = numbersIn(row['reads'])
@@ -172,7 +166,7 @@ export class BuildMemory {
   /** What all past compiles have read of the projects' own files. */
   pastReads(): PastReads {
     this.write()
-    const rows = this.#finishForgetting() ? this.#statements.all('SELECT source, cost_ms, reads FROM recipes') : []
+    const rows = this.#finishForgetting() ? this.#tables.all('SELECT source, cost_ms, reads FROM recipes') : []
     return {
       paths: new Map(this.#files.entries().map(([path, id]) => [id, path])),
       compiles: rows.map((row) => ({
@@ -197,7 +191,7 @@ export class BuildMemory {
   #earlier(condition: string, value: string): readonly EarlierCompile[] {
     const columns = "cwd, source, words, facts ->> 'tool' AS tool"
     const query = `SELECT ${columns} FROM recipes JOIN callers ON caller = callers.id WHERE json_valid(facts) AND ${condition}`
-    return this.#statements.all(query, value).map(({ cwd, source, tool, words }) => ({
+    return this.#tables.all(query, value).map(({ cwd, source, tool, words }) => ({
       cwd: String(cwd),
       source: String(source),
       words: [String(tool), ...nulSeparated(words)],
@@ -222,9 +216,9 @@ export class BuildMemory {
     if (this.#toForget.size === 0) return true
     const folders = [...this.#toForget]
     const isDone = this.#transaction(() => {
-      const stored = this.#statements.all('SELECT id, path FROM files')
+      const stored = this.#tables.all('SELECT id, path FROM files')
       const files = new Set(stored.flatMap(({ id, path }) => (isBelowAny(String(path), folders) ? Number(id) : [])))
-      const involved = this.#statements
+      const involved = this.#tables
         .all('SELECT cwd, source, reads FROM recipes')
         .filter(
           ({ cwd, source, reads }) =>
@@ -232,8 +226,8 @@ export class BuildMemory {
             numbersIn(reads).some((id) => files.has(id)),
         )
       for (const cwd of new Set(involved.map(({ cwd }) => String(cwd))))
-        this.#statements.get('DELETE FROM recipes WHERE cwd = ?').run(cwd)
-      this.#statements.get('DELETE FROM callers WHERE id NOT IN (SELECT caller FROM recipes)').run()
+        this.#tables.get('DELETE FROM recipes WHERE cwd = ?').run(cwd)
+      this.#tables.get('DELETE FROM callers WHERE id NOT IN (SELECT caller FROM recipes)').run()
     })
     if (isDone) this.#toForget.clear()
     return isDone
@@ -283,54 +277,35 @@ export class BuildMemory {
     const words = args.join('\0')
     const own = files.map(factsOf).filter(({ isOwn }) => isOwn)
     if (files.length === 0 || words.length > PAST_COMPILE_ARGS_MAX_BYTES || own.length > PAST_COMPILE_READS_MAX) return
-    const reads = new Uint32Array(own.map(({ path }) => this.#numberOf(path)))
+    const source = inFolder(cwd, invocation.source)
+    const reads = new Uint8Array(new Uint32Array(own.map(({ path }) => this.#numberOf(path))).buffer)
     for (const folder of new Set(own.map((file) => file.folder))) this.#noteFolder(folder, startedAt)
     const env = [...(compile.env ?? []), ...variables, ...(compatible ? ['HG_COMPATIBLE=on'] : [])]
     const facts = JSON.stringify({ ...caller, env })
-    if (this.#statements.get('INSERT OR IGNORE INTO callers (facts) VALUES (?)').run(facts).changes > 0)
+    if (this.#tables.get('INSERT OR IGNORE INTO callers (facts) VALUES (?)').run(facts).changes > 0)
       this.#hasNewCaller = true
     // A new command line resets the count of unused results. A cache hit says nothing about the cost of a compile.
-    this.#statements
+    this.#tables
       .get(`INSERT INTO recipes (place, source, toolchain, caller, cwd, words, reads, cost_ms, built_at, key, vain)
       VALUES (?, ?, ?, (SELECT id FROM callers WHERE facts = ?), ?, ?, ?, ?, ?, ?, 0)
       ON CONFLICT (place) DO UPDATE SET source = excluded.source, toolchain = excluded.toolchain,
         caller = excluded.caller, vain = iif(words = excluded.words, ${WASTE_COUNT[use ?? 'none']}, 0), words = excluded.words,
         key = excluded.key, reads = excluded.reads, cost_ms = ${place.at === 'cache' ? 'cost_ms' : 'excluded.cost_ms'}, built_at = excluded.built_at`)
-      .run(
-        placeOf({ hello, invocation }),
-        inFolder(cwd, invocation.source),
-        toolchain,
-        facts,
-        cwd,
-        words,
-        new Uint8Array(reads.buffer),
-        costMs,
-        startedAt,
-        compile.key,
-      )
+      .run(placeOf(compile), source, toolchain, facts, cwd, words, reads, costMs, startedAt, compile.key)
   }
 
   /** Updates only the time of a past compile that has the same inputs. */
   #renew(compile: EndedCompile, use: Use | undefined): boolean {
     const { key, startedAt } = compile
-    const row = this.#statements
-      .get(
-        `UPDATE recipes SET built_at = ?, vain = ${WASTE_COUNT[use ?? 'none']} WHERE place = ? AND key = ? RETURNING reads`,
-      )
-      .get(startedAt, placeOf(compile), key)
+    const update = `UPDATE recipes SET built_at = ?, vain = ${WASTE_COUNT[use ?? 'none']} WHERE place = ? AND key = ?`
+    const row = this.#tables.get(`${update} RETURNING reads`).get(startedAt, placeOf(compile), key)
     for (const id of numbersIn(row?.['reads'])) this.#renewed.set(id, startedAt)
     return row !== undefined
   }
 
   #numberOf(path: string): number {
-    const known = this.#files.get(path)
-    if (known !== undefined) return known
-    const written = this.#statements.get(
-      'INSERT INTO files (path) VALUES (?) ON CONFLICT DO UPDATE SET path = path RETURNING id',
-    )
-    const id = Number(written.get(path)?.['id'])
-    this.#files.set(path, id)
-    return id
+    const insert = 'INSERT INTO files (path) VALUES (?) ON CONFLICT DO UPDATE SET path = path RETURNING id'
+    return this.#files.getOrInsertComputed(path, () => Number(this.#tables.get(insert).get(path)?.['id']))
   }
 
   #noteFolder(folder: string | undefined, builtAt: number): void {
@@ -340,24 +315,24 @@ export class BuildMemory {
   /** Deletes past compiles that are too old or too many. */
   #prune(): void {
     const oldest = this.#components.clock.wallTime() - PAST_COMPILES_KEPT_MS
-    const { changes } = this.#statements
+    const { changes } = this.#tables
       .get(`DELETE FROM recipes WHERE built_at < ?
       OR id IN (SELECT id FROM recipes ORDER BY built_at DESC LIMIT -1 OFFSET ?)`)
       .run(oldest, PAST_COMPILES_MAX)
     if (changes > 0 || this.#hasNewCaller)
-      this.#statements.get('DELETE FROM callers WHERE id NOT IN (SELECT caller FROM recipes)').run()
+      this.#tables.get('DELETE FROM callers WHERE id NOT IN (SELECT caller FROM recipes)').run()
     this.#hasNewCaller = false
     for (const [folder, builtAt] of this.#folders) if (builtAt < oldest) this.#folders.delete(folder)
     if (this.#files.size <= PAST_COMPILE_FILES_MAX) return
     // Starting over is simpler than finding the files that no past compile reads, and the next build stores what matters.
-    for (const table of ['files', 'recipes', 'callers']) this.#statements.get(`DELETE FROM ${table}`).run()
+    for (const table of ['files', 'recipes', 'callers']) this.#tables.get(`DELETE FROM ${table}`).run()
     this.#files.clear()
     this.#folders.clear()
   }
 
   /** Runs a transaction. A full disk costs only the compiles ahead, never a build. */
   #transaction(work: () => void): boolean {
-    const isWritten = this.#statements.transaction(work, (error) =>
+    const isWritten = this.#tables.transaction(work, (error) =>
       this.#components.log.warn('the compiles of a build could not be remembered', { why: messageOf(error) }),
     )
     if (!isWritten) this.#files.clear() // Some of these ids may belong to rows that were rolled back.

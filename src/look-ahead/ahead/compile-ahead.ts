@@ -19,17 +19,13 @@ import type { PastCompile } from './past-compile.ts'
 /** What became of a compile that nobody asked for. `costMs` is the CPU time that its compiler reported. */
 export type AheadEnd =
   /** Its result is in the cache; `cached` if it was there before. */
-  | {
-      readonly kind: 'ready'
-      readonly key: ActionKey
-      readonly cached: boolean
-      readonly costMs: number
-      readonly diagnostics: Uint8Array
-    }
+  | (Compiled & { readonly kind: 'ready'; readonly key: ActionKey; readonly cached: boolean })
   /** The compiler found errors. */
-  | { readonly kind: 'failed'; readonly costMs: number; readonly diagnostics: Uint8Array }
+  | (Compiled & { readonly kind: 'failed' })
   /** No result was stored. `again`: the peer had no room for it or gave it up, and another may do it. */
   | { readonly kind: 'nothing'; readonly costMs: number; readonly again: boolean; readonly diagnostics?: Uint8Array }
+
+type Compiled = { readonly costMs: number; readonly diagnostics: Uint8Array }
 
 /** `onAbandoned` is called if this node stops waiting for a peer, which may still finish the compile and cache its result. */
 export type CompileAhead = (
@@ -69,7 +65,7 @@ export function createCompileAhead(components: CompileAheadComponents): CompileA
         (usesOwnCores ? await resumeOnSave(job, signal) : undefined) ??
         (lease.peer === inPlace?.self
           ? compileOnOwnCore(components, job, inPlace, signal)
-          : compileOnPeer(components, job, { search, lease, signal, onAbandoned })))
+          : compileOnPeer(components, job, search, lease, onAbandoned, signal)))
       lease.release()
       if (outcome.kind === 'declined') return await endWithoutResult(job, outcome, lease.peer)
       const { exitCode, result } = outcome.produced
@@ -85,16 +81,13 @@ export function createCompileAhead(components: CompileAheadComponents): CompileA
     }
   }
 
-  return async (pastCompile, lease, signal, onAbandoned) => {
-    try {
-      return await compile(pastCompile, lease, signal, onAbandoned)
-    } catch (error) {
-      log.debug('a compile ahead came to nothing', { source: pastCompile.source, why: messageOf(error) })
-      return NOTHING
-    } finally {
-      lease.release()
-    }
-  }
+  return (pastCompile, lease, ...rest) =>
+    compile(pastCompile, lease, ...rest)
+      .catch((error: unknown) => {
+        log.debug('a compile ahead came to nothing', { source: pastCompile.source, why: messageOf(error) })
+        return NOTHING
+      })
+      .finally(() => lease.release())
 }
 
 /** Continues in a paused compiler. If there is none, the next save may find one. */
@@ -106,17 +99,13 @@ async function resumeOnSave(job: GuessedJob, signal: AbortSignal): Promise<Resul
   return produced && { kind: 'result', place: { at: 'local', reason: 'resumed' }, produced }
 }
 
-interface PeerRequest {
-  readonly search: Search
-  readonly lease: Lease
-  readonly signal: AbortSignal
-  readonly onAbandoned: (key: ActionKey) => void
-}
-
 async function compileOnPeer(
   components: CompileAheadComponents,
   job: GuessedJob,
-  { search, lease, signal, onAbandoned }: PeerRequest,
+  search: Search,
+  lease: Lease,
+  onAbandoned: (key: ActionKey) => void,
+  signal: AbortSignal,
 ): Promise<Result | Declined> {
   const reason = await prepareEarly(components, job, search, lease)
   if (reason !== undefined) return { kind: 'declined', reason }

@@ -28,15 +28,11 @@ export class MadeResults {
   readonly #open = lruCache<string, Made>(AHEAD_RESULTS_MAX)
   readonly #unused = lruCache<ActionKey, true>(AHEAD_RESULTS_MAX)
   readonly #counted: (change: Partial<AheadTotals>) => void
-  #totals: AheadTotals = { compiles: 0, used: 0, vainMs: 0 }
+  totals: AheadTotals = { compiles: 0, used: 0, vainMs: 0 }
 
   /** `counted` is called with each change of the totals. */
   constructor(counted: (change: Partial<AheadTotals>) => void) {
     this.#counted = counted
-  }
-
-  get totals(): AheadTotals {
-    return this.#totals
   }
 
   add(step: string, made: Made): void {
@@ -81,11 +77,7 @@ export class MadeResults {
   #count(change: Partial<AheadTotals>): void {
     this.#counted(change)
     const { compiles = 0, used = 0, vainMs = 0 } = change
-    const before = this.#totals
-    this.#totals = {
-      compiles: before.compiles + compiles,
-      used: before.used + used,
-      vainMs: before.vainMs + vainMs,
-    }
+    const before = this.totals
+    this.totals = { compiles: before.compiles + compiles, used: before.used + used, vainMs: before.vainMs + vainMs }
   }
 }

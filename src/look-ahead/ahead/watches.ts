@@ -47,7 +47,7 @@ export class Watches {
   /** Watches exactly these directories, the most important first. Returns those that were not watched before. */
   set(folders: readonly string[]): readonly string[] {
     const wanted = new Set(folders.slice(0, this.#foldersMax))
-    for (const [folder, end] of this.#open) if (!wanted.has(folder)) this.#end(folder, end)
+    for (const folder of this.#open.keys()) if (!wanted.has(folder)) this.#end(folder)
     const { clock } = this.#components
     if (this.#refused !== undefined && clock.now() - this.#refused.at < WATCH_RETRY_MS) return []
     this.#refused = undefined
@@ -60,22 +60,19 @@ export class Watches {
   }
 
   stop(): void {
-    for (const [folder, end] of this.#open) this.#end(folder, end)
+    for (const folder of this.#open.keys()) this.#end(folder)
   }
 
   #begin(folder: string): void {
     const { watchFolder, changed, vanished } = this.#components
     const lost = (error?: unknown) => {
-      const end = this.#open.get(folder)
-      if (end !== undefined) this.#end(folder, end)
+      this.#end(folder)
       if (error === undefined) vanished()
       else this.#failed(error)
     }
     try {
-      this.#open.set(
-        folder,
-        watchFolder(folder, (name) => changed(`${folder}/${name}`), lost),
-      )
+      const end = watchFolder(folder, (name) => changed(`${folder}/${name}`), lost)
+      this.#open.set(folder, end)
     } catch (error) {
       this.#failed(error)
     }
@@ -90,9 +87,10 @@ export class Watches {
     log.info('not all directories of recent builds can be watched', { errno, watched: this.#open.size })
   }
 
-  #end(folder: string, end: EndWatch): void {
+  #end(folder: string): void {
+    const end = this.#open.get(folder)
     this.#open.delete(folder)
-    end()
+    end?.()
   }
 }
 

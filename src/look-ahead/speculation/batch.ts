@@ -17,11 +17,8 @@ const LEAD_MS = 2_400
  * planned while the previous one is prepared. The first batches do not begin early, since their tool may yet find that it has
  * to discard them.
  */
-export function isBatchDue({
-  guessed,
-  waiting,
-  queuedMs,
-}: Record<'guessed' | 'waiting' | 'queuedMs', number>): boolean {
+export function isBatchDue(state: Record<'guessed' | 'waiting' | 'queuedMs', number>): boolean {
+  const { guessed, waiting, queuedMs } = state
   return guessed >= 2 * BATCH_MAX && waiting < 2 * BATCH_MAX && queuedMs < LEAD_MS
 }
 

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { untilAborted } from '../../base/async/until-aborted.ts'
 import type { Call, RunForGuess } from '../../execution/calls/call.ts'
 import type { LauncherConnection } from '../../execution/calls/launcher-connection.ts'
@@ -17,9 +18,8 @@ export class BuildSpawner {
   async serve(launcher: SpawnerConnection, stopping: AbortSignal): Promise<void> {
     if (this.#launcher !== undefined) return
     this.#launcher = launcher
-    await untilAborted(new Promise(() => undefined), AbortSignal.any([launcher.closed, stopping])).catch(
-      () => undefined,
-    )
+    const over = AbortSignal.any([launcher.closed, stopping])
+    if (!over.aborted) await once(over, 'abort')
     this.#launcher = undefined
   }
 

@@ -13,22 +13,20 @@ import type { Demand } from '../../scheduler/placing/demand.ts'
 import type { Dispatcher, DispatchJob } from '../../scheduler/placing/dispatcher.ts'
 import { BATCH_MAX, Batch, isBatchDue } from './batch.ts'
 import { BuildCounts } from './build-counts.ts'
+import { inSlices } from './build-files/build-file.ts'
 import type { SpawnerConnection } from './build-spawner.ts'
-import { asGuess, type Candidate, candidateOf, type Seen } from './candidate.ts'
-import { Candidates } from './candidates.ts'
+import { asGuess, type Candidate, Candidates, candidateOf, type Seen } from './candidate.ts'
 import { Forecast, type Prediction } from './forecast.ts'
 import type { Guess } from './guess.ts'
 import { GuessRunner, type GuessRunnerComponents } from './guess-runner.ts'
 import { Guesses } from './guesses.ts'
-import { inSlices } from './in-slices.ts'
 import { KnownFiles } from './known-files.ts'
 import type { ListingsComponents, ObservedCommand } from './listings.ts'
 import { canUseIdleCore } from './local-guess.ts'
-import type { LookAheadFinding } from './look-ahead-finding.ts'
-import { criticalGuess, inBuildOrder, nextGuess, totalCost } from './next-guess.ts'
+import { criticalGuess, guessesBeside, inBuildOrder, nextGuess, Reserve, totalCost } from './next-guess.ts'
+import type { LookAheadFinding } from './obstacles.ts'
 import { Outdated } from './outdated.ts'
 import { Pace } from './pace.ts'
-import { guessesBeside, Reserve } from './reserve.ts'
 import { Waker } from './waker.ts'
 
 export type BuildSpeculationComponents = GuessRunnerComponents &
@@ -332,12 +330,8 @@ export class BuildSpeculation {
       const init = { guessed, slots: demand.announcedThroughput, isUrgent: free > 0 && this.#runner.local.size > 0 }
       this.#batch = prefersBatches ? new Batch(clock, init) : undefined
     }
-    await this.#runner.queue(next, {
-      isCritical: critical !== undefined,
-      backlogMs: () => this.#backlog.ms,
-      batch: this.#batch,
-      peers,
-    })
+    const terms = { isCritical: critical !== undefined, backlogMs: () => this.#backlog.ms, batch: this.#batch, peers }
+    await this.#runner.queue(next, terms)
     return true
   }
 
@@ -369,10 +363,8 @@ export class BuildSpeculation {
       if (due === 'no' || (prediction.isInPool && like.job.policy.sendsSteps)) return undefined
       const staysLocal = prediction.basis === 'neighbours' && !this.#knownFiles.hasSource(source, like)
       if (staysLocal && !like.job.call.options.allCores) return undefined
-      this.guesses.expect(id, {
-        args: prediction.words.slice(1),
-        stderrIsTerminal: like.job.call.hello.stderrIsTerminal,
-      })
+      const { stderrIsTerminal } = like.job.call.hello
+      this.guesses.expect(id, { args: prediction.words.slice(1), stderrIsTerminal })
       return { ...candidateOf(this.#components, prediction, due), staysLocal }
     }
     const all = await inSlices(this.#components.clock, this.#forecast.predictions(candidateFor), this.#stopping.signal)

@@ -1,14 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import { GUESSES_MAX, GUESSES_MAX_BYTES, NEIGHBOURS, READY_GUESSES_MAX } from '../../base/limits/speculation-limits.ts'
-import type { Logger } from '../../base/log.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
-import type { Guess, GuessTotals } from './guess.ts'
+import type { Guess, GuessComponents } from './guess.ts'
 import type { Listing } from './listings.ts'
-
-export interface GuessesComponents {
-  readonly log: Logger
-  readonly totals: GuessTotals
-}
 
 interface Held {
   readonly guess: Guess
@@ -24,7 +18,7 @@ const CHECK_MAX_CALLS = 16
 
 /** The table of guesses that one build has not asked for yet, by output, and how many more it may have. */
 export class Guesses {
-  readonly #components: GuessesComponents
+  readonly #components: Pick<GuessComponents, 'log' | 'totals'>
   readonly #held = new Map<string, Held>()
   /** Those whose results are left to the cache. They are apart, because they may be thousands and need no attention. */
   readonly #stored = new Map<string, Guess>()
@@ -36,7 +30,7 @@ export class Guesses {
   #bytes = 0
   #calls = 0
 
-  constructor(components: GuessesComponents) {
+  constructor(components: Pick<GuessComponents, 'log' | 'totals'>) {
     this.#components = components
   }
 
@@ -57,11 +51,7 @@ export class Guesses {
    * A build earns guesses by needing compiles, so that wrong ones cost only a part of what it costs itself. The size of the
    * mesh counts only for compiles that its goals need: the others may be a whole project beside one small target.
    */
-  mayAdd(
-    basis: Listing['basis'],
-    { slots, compiles }: { readonly slots: number; readonly compiles: number },
-    count = 1,
-  ): boolean {
+  mayAdd(basis: Listing['basis'], { slots, compiles }: Record<'slots' | 'compiles', number>, count = 1): boolean {
     const { guessed, used } = this.#neighbours
     if (basis === 'neighbours' && guessed.size >= NEIGHBOURS.first + NEIGHBOURS.perUsed * used) return false
     const hasRoom = this.#held.size < slots + GUESSES_MAX && this.#bytes < GUESSES_MAX_BYTES

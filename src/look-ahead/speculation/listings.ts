@@ -5,6 +5,7 @@ import type { findParent } from '../../base/system/parent-processes.ts'
 import type { Series } from '../../contract/tool.ts'
 import { environmentOf } from '../../execution/calls/call.ts'
 import { withAncestors } from '../../execution/privacy/marker.ts'
+import type { BuildCommand } from '../../execution/privacy/named-markers.ts'
 import {
   type BuildFileAccess,
   BuildFileReader,
@@ -21,10 +22,7 @@ import { type EarlierBuilds, earlierCompiles } from './earlier-compiles.ts'
 import { Neighbours } from './neighbours.ts'
 import type { AskedCompile } from './obstacles.ts'
 
-/** The command that the user gave `hgbuild`. */
-export interface ObservedCommand {
-  readonly words: readonly string[]
-  readonly cwd: string
+export interface ObservedCommand extends BuildCommand {
   /** The names of its environment variables. */
   readonly variables?: readonly string[]
 }
@@ -208,16 +206,13 @@ export class Listings {
   /** A single call may be all that is wanted, so a series is listed at its second call. */
   #ofSeries({ cwd, words }: SeenCall, series: Series): Listing | undefined {
     const command = words.slice(0, -1)
-    if (!this.#isSecondCall(JSON.stringify([cwd, command]))) return undefined
+    const rule = JSON.stringify([cwd, command])
+    const calls = (this.#unlisted.get(rule) ?? 0) + 1
+    this.#unlisted.set(rule, calls)
+    if (calls !== CALLS_OF_A_RULE) return undefined
     const common = { cwd: resolve(cwd), origin: series, isUncertain: true }
     const compiles = series.all().map((each) => ({ ...common, ...each, words: [...command, each.source] }))
     return { compiles, basis: 'known' }
-  }
-
-  #isSecondCall(rule: string): boolean {
-    const calls = (this.#unlisted.get(rule) ?? 0) + 1
-    this.#unlisted.set(rule, calls)
-    return calls === CALLS_OF_A_RULE
   }
 }
 

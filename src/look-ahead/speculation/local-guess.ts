@@ -23,13 +23,9 @@ export function canGuessLocally(job: Job<Planned>): boolean {
 }
 
 /** Likewise for `--all-cores`. Where directories are watched, their events show the headers that a compiler does not report. */
-export function canUseIdleCore(
-  { folderEvents }: Pick<InputCheckComponents, 'folderEvents'>,
-  job: Job<Planned>,
-): boolean {
-  return (
-    (folderEvents === undefined ? job.steps.listsAllInputs : job.steps.listsIncludes) === true && canRunInPlace(job)
-  )
+export function canUseIdleCore(components: Pick<InputCheckComponents, 'folderEvents'>, job: Job<Planned>): boolean {
+  const listsEnough = components.folderEvents === undefined ? job.steps.listsAllInputs : job.steps.listsIncludes
+  return listsEnough === true && canRunInPlace(job)
 }
 
 function canRunInPlace({ call, steps: { comparison, reader } }: Job): boolean {

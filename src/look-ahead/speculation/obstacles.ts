@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { TreeFile } from '../../action/input-tree.ts'
 import type { SyncFiles } from '../../base/files/sync-files.ts'
-import type { LookAheadFinding } from './look-ahead-finding.ts'
 import type { CompileCommandLine } from './predicted-call.ts'
 
 /** A compile that a build has asked for. */
@@ -55,3 +54,15 @@ export class Obstacles {
     return recent.some(({ path }) => isNew(path)) ? 'generated-inputs' : undefined
   }
 }
+
+/** How far looking ahead got in a build. It explains a build that used few guesses, or none. */
+export type LookAheadFinding =
+  /** A peer could have helped, but the compiles were not predicted. */
+  | 'not-listed'
+  /** They were predicted with other options. */
+  | 'other-options'
+  /** The build wrote their inputs just before it asked for them. */
+  | 'generated-inputs'
+  /** Compiles were predicted, but none was guessed. */
+  | 'no-room'
+  | 'not-used'

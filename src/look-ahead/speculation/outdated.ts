@@ -1,16 +1,11 @@
 import type { TreeFile } from '../../action/input-tree.ts'
 import type { SyncFiles } from '../../base/files/sync-files.ts'
-
-/** Absolute paths. */
-interface CompileFiles {
-  readonly source: string
-  readonly output: string
-}
+import type { CallFiles } from '../../contract/tool.ts'
 
 /** One object that is rebuilt for no visible reason may be phony, such as a version stamp. */
 const FORCED_MIN = 2
 
-/** Tells which outputs a build will remake, from the reasons that it has had for remaking others. */
+/** Tells which outputs a build will remake, from the reasons that it has had for remaking others. Paths are absolute. */
 export class Outdated {
   readonly #files: Pick<SyncFiles, 'stat'>
   #makesMissing = false
@@ -23,7 +18,7 @@ export class Outdated {
   }
 
   /** Records a compile that the build asks for, before it runs. Returns whether it has a new kind of reason. */
-  note({ source, output }: CompileFiles, inputs: readonly TreeFile[]): boolean {
+  note({ source, output }: CallFiles, inputs: readonly TreeFile[]): boolean {
     const before = this.#state
     const madeAt = this.#writtenAt(output)
     if (madeAt === undefined) this.#makesMissing = true
@@ -34,7 +29,7 @@ export class Outdated {
   }
 
   /** `maybe` if that depends on the compile's headers. */
-  isDue({ source, output }: CompileFiles): 'yes' | 'no' | 'maybe' {
+  isDue({ source, output }: CallFiles): 'yes' | 'no' | 'maybe' {
     const madeAt = this.#writtenAt(output)
     // In an incremental build, a source without an object is most likely not part of the build.
     if (madeAt === undefined) return this.#makesMissing ? 'yes' : 'no'

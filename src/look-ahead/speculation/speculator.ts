@@ -16,7 +16,7 @@ import { usesPeers } from './early-compile.ts'
 import type { Guess, GuessTotals } from './guess.ts'
 import { releaseInputs } from './guess-privacy.ts'
 import type { ObservedCommand } from './listings.ts'
-import type { LookAheadFinding } from './look-ahead-finding.ts'
+import type { LookAheadFinding } from './obstacles.ts'
 
 export type SpeculatorComponents = Omit<BuildSpeculationComponents, 'tasks' | 'totals'> & {
   readonly dispatcher: Pick<Dispatcher, 'wouldOvertake'>
@@ -35,8 +35,7 @@ export class Speculator implements LookAhead {
   readonly #serialBuilds = lruCache<string, true>(GUESSED_BUILDS_MAX)
 
   constructor(components: SpeculatorComponents) {
-    const own = { tasks: new RunningTasks(), totals: this.totals }
-    this.#components = { ...components, ...own }
+    this.#components = { ...components, tasks: new RunningTasks(), totals: this.totals }
     components.dispatcher.subscribe(() => {
       for (const build of this.#builds.values()) build.wake()
     })

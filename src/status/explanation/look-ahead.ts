@@ -1,4 +1,4 @@
-import type { LookAheadFinding } from '../../look-ahead/speculation/look-ahead-finding.ts'
+import type { LookAheadFinding } from '../../look-ahead/speculation/obstacles.ts'
 import type { LookAhead } from './explanation.ts'
 import type { RecordedBuild } from './recorded-build.ts'
 import { sumOf, type Timeline } from './timeline.ts'

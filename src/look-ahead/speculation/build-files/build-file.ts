@@ -1,3 +1,4 @@
+import type { Clock } from '../../../base/clock.ts'
 import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { type FileMark, isSameStat, type SyncFiles } from '../../../base/files/sync-files.ts'
 import {
@@ -89,12 +90,12 @@ export class BuildFileReader {
 
   /** A compile as a build keeps it until its end, without the texts that it was cut from. */
   listed({ cwd, source, output, words }: Omit<ListedCompile, 'origin'>, origin: object): ListedCompile {
-    const interned = (word: string) => this.interned(word)
+    const interned = (word: string) => this.#interned(word)
     return { cwd, source: interned(source), output: interned(output), words: words.map(interned), origin }
   }
 
   /** A copy of a word that equal words share. A part of a string would keep all of that string in memory. */
-  interned(word: string): string {
+  #interned(word: string): string {
     const kept = this.#words.get(word)
     if (kept !== undefined) return kept
     const copy = structuredClone(word)
@@ -178,4 +179,17 @@ export function grouped(compiles: readonly ListedCompile[], target: string): rea
   if (new Set(compiles.map(({ source }) => source)).size < 2) return compiles
   for (const compile of compiles) compile.group = target
   return []
+}
+
+const SLICE_MS = 4
+
+/** Runs long work, such as reading build files, with pauses in which launchers are served. */
+export async function inSlices<T>(clock: Clock, steps: Steps<T>, signal: AbortSignal): Promise<T> {
+  for (let since = clock.now(); ;) {
+    const step = steps.next()
+    if (step.done) return step.value
+    if (clock.now() - since < SLICE_MS) continue
+    await clock.sleep(0, signal)
+    since = clock.now()
+  }
 }

@@ -40,13 +40,10 @@ export class MakeCompiles {
   #isNeeded = true
   #depth = 0
 
-  constructor(
-    reader: BuildFileReader,
-    { makefile, run, origin }: { makefile: Makefile; run: MakeRun; origin: object },
-  ) {
+  constructor(reader: BuildFileReader, makefile: Makefile, origin: object) {
     this.#reader = reader
     this.#makefile = makefile
-    this.#run = run
+    this.#run = makefile.run
     this.#origin = origin
   }
 
@@ -137,10 +134,7 @@ export class MakeCompiles {
         if (isMake(program)) this.#addSubMakes(command, target, scope)
         const compile = compileIn(command, files)
         if (compile === undefined) continue
-        const [source = '', output = '', ...words] = [compile.source, compile.output, ...compile.words].map((word) =>
-          this.#reader.interned(word),
-        )
-        const listed: ListedCompile = { cwd: compile.cwd, source, output, words, origin: this.#origin, isUncertain }
+        const listed = { ...this.#reader.listed(compile, this.#origin), isUncertain }
         if (rules.has('.NOTPARALLEL')) listed.isInPool = true
         this.steps.push(listed)
         found.push(listed)

@@ -71,32 +71,26 @@ function joined([first = '', second = '']: readonly string[]): string {
   return Array.from({ length }, (_, at) => (heads[at] ?? '') + (tails[at] ?? '')).join(' ')
 }
 
+function foundString([part = '', text = '']: readonly string[]): string {
+  return text.includes(part) ? part : text.includes(UNKNOWN) ? UNKNOWN : ''
+}
+
+function wordList([from, to, text = '']: readonly string[]): string {
+  const words = wordsOf(text)
+  return words.slice(Number(from) - 1, Number(to)).join(' ')
+}
+
 /** GNU make's functions whose arguments are all expanded first. */
 export const TEXT_FUNCTIONS: ReadonlyMap<string, TextFunction> = new Map<string, TextFunction>([
   ['subst', replacing((from, to, text) => (from === '' ? text + to : text.split(from).join(to)))],
-  ['patsubst', replacing((from, to, text) => substituted(from, to, text))],
+  ['patsubst', replacing(substituted)],
   ['strip', perWord(1, (word) => word)],
-  [
-    'findstring',
-    {
-      args: 2,
-      apply: ([part = '', text = '']) => (text.includes(part) ? part : text.includes(UNKNOWN) ? UNKNOWN : ''),
-    },
-  ],
+  ['findstring', { args: 2, apply: foundString }],
   ['filter', filter('matching')],
   ['filter-out', filter('others')],
   ['sort', { args: 1, apply: ([text = '']) => [...new Set(wordsOf(text))].sort().join(' ') }],
   ['word', { args: 2, apply: ([at, text = '']) => wordsOf(text)[Number(at) - 1] ?? '' }],
-  [
-    'wordlist',
-    {
-      args: 3,
-      apply: ([from, to, text = '']) =>
-        wordsOf(text)
-          .slice(Number(from) - 1, Number(to))
-          .join(' '),
-    },
-  ],
+  ['wordlist', { args: 3, apply: wordList }],
   ['words', { args: 1, apply: ([text = '']) => String(wordsOf(text).length) }],
   ['firstword', { args: 1, apply: ([text = '']) => wordsOf(text)[0] ?? '' }],
   ['lastword', { args: 1, apply: ([text = '']) => wordsOf(text).at(-1) ?? '' }],

@@ -148,8 +148,7 @@ export class MakeListing {
   }
 
   #next(): SubMake | undefined {
-    for (const step of this.#unread()) if (step.isNeeded && !this.#unconfigured.has(step)) return step
-    return undefined
+    return this.#unread().find((step) => step.isNeeded && !this.#unconfigured.has(step))
   }
 
   #isNearUnread(): boolean {
@@ -189,10 +188,8 @@ export class MakeListing {
   }
 
   /** Undefined if there is no makefile. */
-  *#stepsOf(
-    { run: given, env, isNeeded }: SubMake,
-    targets: MakeListingInit['targets'],
-  ): Steps<MakeStep[] | undefined> {
+  *#stepsOf(subMake: SubMake, targets: MakeListingInit['targets']): Steps<MakeStep[] | undefined> {
+    const { run: given, env, isNeeded } = subMake
     const { reader } = this.#components
     const run = { ...given, cwd: reader.files.realPath(given.cwd) }
     const source = JSON.stringify([run.cwd, run.files, run.overrides])
@@ -203,7 +200,7 @@ export class MakeListing {
     this.#read.add(id)
     this.#missing = [...this.#missing, ...makefile.missing].slice(0, MISSING_MAX)
     const origin = this.#origins.getOrInsertComputed(source, () => ({}))
-    const make = new MakeCompiles(reader, { makefile, run, origin })
+    const make = new MakeCompiles(reader, makefile, origin)
     yield* make.addGoals()
     if (targets === 'all') yield* make.addOthers()
     return make.steps.map((step) => (isNeeded || isCompile(step) ? step : { ...step, isNeeded }))

@@ -112,12 +112,8 @@ export function assignmentIn(line: string): AssignmentText | undefined {
   if (colonAndEquals === undefined) return undefined
   const from = colonAndEquals === '=' && /[+?!]/.test(text.charAt(at - 1)) ? at - 1 : at
   const end = at + colonAndEquals.length
-  return {
-    modifiers,
-    name: text.slice(0, from).trim(),
-    operator: text.slice(from, end),
-    value: text.slice(end).trimStart(),
-  }
+  const name = text.slice(0, from).trim()
+  return { modifiers, name, operator: text.slice(from, end), value: text.slice(end).trimStart() }
 }
 
 /** Takes the lines up to the matching `endef`. */

@@ -3,7 +3,7 @@ import { BUILD_FILE_DEPTH_MAX } from '../../../base/limits/speculation-limits.ts
 import { slashed } from '../../../base/paths/file-name.ts'
 import { type BuildFileReader, type Steps, UNKNOWN } from './build-file.ts'
 import { MakeExpander, type MakeExpanderComponents, MakeScope, type MakeVariable } from './make-expansion.ts'
-import { globbed, stemIn, withoutDotSlash, withStem, wordsOf } from './make-patterns.ts'
+import { globbed, PatternIndex, stemIn, withoutDotSlash, withStem, wordsOf } from './make-patterns.ts'
 import { BUILT_IN_VARIABLES, MakeRules } from './make-rules.ts'
 import { builtIns, includeFolders, type MakeRun } from './make-run.ts'
 import {
@@ -17,7 +17,6 @@ import {
   parsed,
   splitArguments,
 } from './make-syntax.ts'
-import { PatternIndex } from './pattern-index.ts'
 import { shellOutput } from './shell-output.ts'
 
 /** What the runs of make in one build share. */
@@ -46,6 +45,7 @@ const WORK = { line: 40, rule: 100, variable: 20 }
  * the output were some other text.
  */
 export class Makefile {
+  readonly run: MakeRun
   readonly rules: MakeRules
   readonly expander: MakeExpander
   readonly variables = new MakeScope()
@@ -55,7 +55,6 @@ export class Makefile {
   readonly missing: string[] = []
   readonly #reader: BuildFileReader
   readonly #syntax: MakeSyntax
-  readonly #run: MakeRun
   /** Target-specific variables, by target and by pattern. */
   readonly #specific = { targets: new Map<string, Assignment[]>(), patterns: new Map<string, Assignment[]>() }
   readonly #patternIndex = new PatternIndex()
@@ -68,14 +67,11 @@ export class Makefile {
     const { cwd, goals, overrides, flags } = run
     this.#reader = reader
     this.#syntax = syntax
-    this.#run = run
+    this.run = run
     this.rules = new MakeRules({ reader, cwd })
     this.rules.prefersShortStems = !components.isMake381
-    this.expander = new MakeExpander({
-      ...components,
-      cwd,
-      evaluate: (text, scope) => void [...this.#parse(text, scope)],
-    })
+    const evaluate = (text: string, scope: MakeScope) => void [...this.#parse(text, scope)]
+    this.expander = new MakeExpander({ ...components, cwd, evaluate })
     const { own } = this.variables
     for (const [name, value] of Object.entries(builtIns(flags).variables ? BUILT_IN_VARIABLES : {}))
       own.set(name, { value, isRecursive: true, origin: 'default' })
@@ -98,7 +94,7 @@ export class Makefile {
 
   /** Returns whether there is a makefile. */
   *read(): Steps<boolean> {
-    const { cwd, files } = this.#run
+    const { cwd, files } = this.run
     const exists = (name: string) => this.#reader.exists(resolve(cwd, name))
     const names =
       files.length > 0 ? files.filter(exists) : ['GNUmakefile', 'makefile', 'Makefile'].filter(exists).slice(0, 1)
@@ -153,16 +149,14 @@ export class Makefile {
 
   *#include(name: string, directive: string): Steps<void> {
     if (DEPENDENCY_FILE.test(name) || name.includes(UNKNOWN)) return
-    const { cwd, flags } = this.#run
+    const { cwd, flags } = this.run
     const paths = [name, ...(isAbsolute(name) ? [] : includeFolders(flags)).map((folder) => `${folder}/${name}`)]
     const path = paths.find((each) => this.#reader.exists(resolve(cwd, each)))
     if (path === undefined && directive === 'include') this.missing.push(resolve(cwd, name))
     const text = path === undefined ? undefined : this.#reader.text(resolve(cwd, path))
     if (path === undefined || text === undefined) return
-    this.#assign(
-      { name: 'MAKEFILE_LIST', operator: '+=', value: withoutDotSlash(path), origin: 'file' },
-      this.variables,
-    )
+    const value = withoutDotSlash(path)
+    this.#assign({ name: 'MAKEFILE_LIST', operator: '+=', value, origin: 'file' }, this.variables)
     yield* this.#parse(text, this.variables)
   }
 
@@ -229,7 +223,7 @@ export class Makefile {
     const base = operator === '+=' ? old : undefined
     const isRecursive = base?.isRecursive ?? !/^[:!]/.test(operator)
     const text = isRecursive ? value : this.expander.expand(value, scope)
-    const added = operator === '!=' ? shellOutput(text, { reader: this.#reader, cwd: this.#run.cwd }) : text
+    const added = operator === '!=' ? shellOutput(text, { reader: this.#reader, cwd: this.run.cwd }) : text
     if (base !== undefined && added === '') return
     into.own.set(name, { value: base?.value ? `${base.value} ${added}` : added, isRecursive, origin })
   }
@@ -296,7 +290,7 @@ export class Makefile {
   }
 
   #names(words: readonly string[]): readonly string[] {
-    const matches = (word: string) => (word.includes('*') ? globbed(this.#reader, this.#run.cwd, word) : word)
+    const matches = (word: string) => (word.includes('*') ? globbed(this.#reader, this.run.cwd, word) : word)
     return words.flatMap(matches).map(withoutDotSlash)
   }
 }

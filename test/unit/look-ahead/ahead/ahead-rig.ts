@@ -10,7 +10,7 @@ import { BuildsUnderWay } from '../../../../src/look-ahead/ahead/builds-under-wa
 import type { AheadEnd } from '../../../../src/look-ahead/ahead/compile-ahead.ts'
 import type { AheadTotals } from '../../../../src/look-ahead/ahead/made-results.ts'
 import { AheadNews } from '../../../../src/look-ahead/ahead/news.ts'
-import { PAST_COMPILE_TABLES } from '../../../../src/look-ahead/ahead/past-compile-tables.ts'
+import { PAST_COMPILE_TABLES } from '../../../../src/look-ahead/ahead/past-compile.ts'
 import type { PeerId } from '../../../../src/protocols/mesh.ts'
 import type { KnownPeer, PeerTableListener } from '../../../../src/scheduler/peers/peer-table.ts'
 import { relevantEnvironment } from '../../../../src/tools/cc/calls/environment.ts'

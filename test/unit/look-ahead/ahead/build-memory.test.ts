@@ -12,7 +12,7 @@ import { silentLog } from '../../../../src/base/log.ts'
 import { openTables, tablesInMemory } from '../../../../src/base/state/tables-file.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
 import { BuildMemory } from '../../../../src/look-ahead/ahead/build-memory.ts'
-import { PAST_COMPILE_TABLES } from '../../../../src/look-ahead/ahead/past-compile-tables.ts'
+import { PAST_COMPILE_TABLES } from '../../../../src/look-ahead/ahead/past-compile.ts'
 import { SimClock } from '../../../sim/clock.ts'
 import { endedCompile, PROJECT } from './ahead-rig.ts'
 

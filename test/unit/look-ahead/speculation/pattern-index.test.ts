@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PatternIndex } from '../../../../src/look-ahead/speculation/build-files/pattern-index.ts'
+import { PatternIndex } from '../../../../src/look-ahead/speculation/build-files/make-patterns.ts'
 
 test('only patterns with the same beginning are tried, in their own order', () => {
   const index = new PatternIndex()

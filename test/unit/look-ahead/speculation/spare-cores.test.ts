@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { SpareCores } from '../../../../src/look-ahead/speculation/spare-cores.ts'
+import { SpareCores } from '../../../../src/look-ahead/speculation/idle-cores.ts'
 import { PI } from '../../agent/agent-rig.ts'
 
 const [AT_PEER, HERE, PLANNED] = [{ at: PI }, { at: 'here' as const }, {}]
