@@ -63,7 +63,6 @@ const UNNOTED_READ =
 
 /** Files and directories there that may read in other ways, and why no plan depends on that. */
 export const READ_EXCEPTIONS: Readonly<Record<string, string>> = {
-  'src/execution/planning/components.ts': 'passes the file system on to the checks after a run',
   'src/observer/can-observe.ts': 'reads its own scratch files',
   'src/toolchain/toolchain-registry.ts': "searches the node's own PATH, and makes a table where there is no node",
   'src/tools/cc/client.ts': "warms up the compilers in the node's own PATH",
