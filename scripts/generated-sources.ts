@@ -54,7 +54,7 @@ const LIMITS =
 function constants(): string {
   const others = Object.values(TOOLS).filter((tool) => tool !== TOOLS[DEFAULT_TOOL] && tool.programs.isCompiler)
   const options = OPTIONS.flatMap(({ names, variable, value, inLauncher }) =>
-    inLauncher ? names.map((name) => `{"${name}", "${variable}", "${value}"}`) : [],
+    names.map((name) => `{"${name}", "${variable}", ${value ? `"${value}"` : 'NULL'}, ${inLauncher ?? false}}`),
   )
   const macros = Object.entries({
     ...shared,
@@ -86,7 +86,7 @@ function constants(): string {
   })
   return [
     ...macros.map(([name, value]) => macro(name, value)),
-    `#define LAUNCHER_OPTIONS {${options.join(', ')}}\n`,
+    `#define HGBUILD_OPTIONS {${options.join(', ')}}\n`,
     enumeration('launcher_frame', frameTypes(messages.FROM_LAUNCHER)),
     enumeration('agent_frame', frameTypes(messages.TO_LAUNCHER)),
     enumeration('part_state', records.PART_STATES, 'PART_'),

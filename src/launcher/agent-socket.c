@@ -277,7 +277,7 @@ static void put_process_fact(struct bytes *frame, enum fact fact, long pid) {
 static bool send_call(struct bytes *frame, const struct call *call) {
   const char *view = text("%s%s", file_view(), is_traced() ? TRACED_VIEW : "");
   if (!put_call(frame, call, stream_flags(~0), view)) return false;
-  put_list_and(frame, environ, (char *[]){terminal_width(), NULL});
+  put_list(frame, joined_lists(environ, (char *[]){terminal_width(), NULL}));
   put_string_fact(frame, FACT_CALLED_AS, call->is_relative ? call->called_path : NULL);
   put_string_fact(frame, FACT_REAL_CWD, real_folder());
   put_utc_offset(frame);
@@ -292,10 +292,7 @@ static bool send_call(struct bytes *frame, const struct call *call) {
     put_string(frame, record.failures);
     put_string(frame, record.set);
   }
-  end_frame(frame);
-  bool sent = send_frame(frame);
-  free(frame->at);
-  return sent;
+  return send_frame(frame);
 }
 
 bool send_hello(const struct call *call) {
@@ -312,7 +309,7 @@ bool send_build(const struct call *call) {
   return send_call(&frame, call);
 }
 
-bool send_frame(const struct bytes *frame) {
+bool send_to_agent(const struct bytes *frame) {
   if (agent < 0 || frame->length > FRAME_HEAD_BYTES + LAUNCHER_FRAME_MAX_BYTES) return false;
   for (size_t at = 0; at < frame->length;) {
     ssize_t sent = send(agent, frame->at + at, frame->length - at, MSG_NOSIGNAL);
@@ -364,7 +361,6 @@ const char *ask_agent(const char *query, const char *json) {
   begin_frame(&frame, QUERY);
   put_string(&frame, query);
   put_string(&frame, json);
-  end_frame(&frame);
   bool is_answered = connect_to_agent() && send_frame(&frame) && await_frame(&type, &fields, LAUNCHER_SILENCE_MS) && type == ANSWER;
   const char *answer = is_answered ? take_string(&fields) : NULL;
   disconnect_agent();

@@ -6,6 +6,8 @@
 #include "platform.h"
 #include "wire.h"
 
+#include <stdlib.h>
+
 /* Connects to this user's agent. Returns false if none is listening. */
 bool connect_to_agent(void);
 
@@ -15,8 +17,17 @@ int agent_fd(void);
 /* These return false once the connection is lost. */
 bool send_hello(const struct call *call);
 bool send_build(const struct call *call);
-bool send_frame(const struct bytes *frame);
+bool send_to_agent(const struct bytes *frame);
 bool receive_from_agent(void);
+
+/* Ends a frame, sends it and empties it. */
+static inline bool send_frame(struct bytes *frame) {
+  end_frame(frame);
+  bool sent = send_to_agent(frame);
+  free(frame->at);
+  *frame = (struct bytes){0};
+  return sent;
+}
 
 /* Keeps the socket open across exec, so that the agent sees when the new program exits. */
 void keep_agent_open(void);

@@ -144,15 +144,21 @@ static struct call read_wrapped(char **argv) {
   exec_or_fail(call.compiler, argv);
 }
 
-/* A variable's value, from one of the options before `command` or from the environment; NULL if it is not set. */
-static const char *setting(const char *variable, char **options, char **command) {
-  while (options < command && strcmp(option_variable(*options), variable) != 0) options++;
-  return options < command ? option_value(*options) : getenv(variable);
+static _Noreturn void run_without_mesh(char **args, const char *why) {
+  if (option_setting("HG_QUIET", args) == NULL) dprintf(STDERR_FILENO, "hybridgrid: compiling locally only, %s\n", why);
+  exec_restored(after_options(args));
 }
 
-static _Noreturn void run_without_mesh(char **options, char **command, const char *why) {
-  if (setting("HG_QUIET", options, command) == NULL) dprintf(STDERR_FILENO, "hybridgrid: compiling locally only, %s\n", why);
-  exec_restored(command);
+/* Leaves the call to hgbuild.js. Node.js cannot pass on what is not UTF-8, and the agent would take none of its compiles. */
+static _Noreturn void run_through_node(char **args) {
+  char **command = after_options(args);
+  bool may_run = *command != NULL && **command != '-' && !(looks_like_compiler(*command) && names_target(command));
+  if (may_run && !(all_utf8(args) && all_utf8(environ))) run_without_mesh(args, "the command or its environment is not UTF-8");
+  if (!all_utf8(args)) fatal(EXIT_FAILURE, NULL, "an argument is not UTF-8");
+  exec_node(args);
+  if (may_run && !is_off(option_setting("HG_FALLBACK", args))) run_without_mesh(args, "Node.js cannot be started");
+  fatal(EXIT_NOT_FOUND, "put `node` in PATH, and build the package with `npm run build`",
+        "needs Node 26 or newer and its own dist/hgbuild.js");
 }
 
 static struct call read_arguments(char **argv) {
@@ -167,18 +173,7 @@ static struct call read_arguments(char **argv) {
   }
   char **args = argv + 1 + count_options(argv + 1);
   if (is_workspace_wrapper(args)) exec_restored(args);
-  if (*args == NULL || !looks_like_compiler(*args)) {
-    bool is_build = *args != NULL && **args != '-';
-    /* Node.js cannot pass such a command on unchanged, and the agent would take none of its compiles. */
-    if (is_build && !(all_utf8(args) && all_utf8(environ)))
-      run_without_mesh(argv + 1, args, "the command or its environment is not UTF-8");
-    exec_node(argv + 1);
-    if (is_build && !is_off(setting("HG_FALLBACK", argv + 1, args)))
-      run_without_mesh(argv + 1, args, "Node.js cannot be started");
-    fatal(EXIT_NOT_FOUND, "put `node` in PATH, and build the package with `npm run build`",
-             "needs Node 26 or newer and its own dist/hgbuild.js");
-  }
-  if (names_target(args)) exec_node(argv + 1);
+  if (*args == NULL || !looks_like_compiler(*args) || names_target(args)) run_through_node(argv + 1);
   for (char **arg = argv + 1; arg < args; arg++) setenv(option_variable(*arg), option_value(*arg), 1);
   if (getenv(TARGET_VARIABLE) == NULL) return compile_with(args, true);
   return (struct call){args[0], NO_COMPILER, NULL, args + 1, true, announces_place(args[0]), false, false};
@@ -190,8 +185,21 @@ struct call read_call(char **argv) {
   return call;
 }
 
+char **compiler_argv(const struct call *call) {
+  return joined_lists((char *[]){call->called_path == NULL ? call->compiler : call->called_path, NULL}, call->args);
+}
+
+char **node_arguments(const struct call *call, char **argv) {
+  if (getenv("HG_NODE_STARTED") != NULL || !all_utf8(argv) || !all_utf8(environ)) return NULL;
+  if (call->by_hgbuild) return argv + 1;
+  /* A user's own link starts one too, unless hgbuild.js would read the compiler's `--target` as its own. */
+  const char *name = base_name(started_path());
+  if (!looks_like_compiler(name) || wrapped_compiler(started_path(), name) != NULL || names_target(argv)) return NULL;
+  return joined_lists((char *[]){"--quiet", call->compiler, NULL}, call->args);
+}
+
 void exec_node(char **args) {
-  char *package = package_folder();
+  char *package = args == NULL ? NULL : package_folder();
   if (package == NULL) return;
   char *script = text("%s/dist/hgbuild.js", package);
   if (access(script, R_OK) < 0) return;
@@ -200,11 +208,7 @@ void exec_node(char **args) {
   /* The bundled Node needs glibc. NixOS and Alpine may have a stub for its loader, so exec succeeds and the program fails. */
   if (nodes[1] != NULL && access("/etc/ld.so.cache", F_OK) < 0) nodes[0] = NULL;
 #endif
-  size_t count = 0;
-  while (args[count] != NULL) count++;
-  char **argv = reallocate(NULL, (count + 3) * sizeof *argv);
-  argv[1] = script;
-  memcpy(argv + 2, args, (count + 1) * sizeof *argv);
+  char **argv = joined_lists((char *[]){"node", script, NULL}, args);
   record_process_state();
   if (getenv(ENCODING_VARIABLE) == NULL) setenv(NO_ENCODING_VARIABLE, "1", 1);
   for (size_t at = 0; at < sizeof nodes / sizeof *nodes; at++) {

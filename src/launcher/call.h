@@ -35,7 +35,13 @@ char **build_arguments(char **argv);
 /* Parses the command line. For anything but a single compile, execs another program or exits with an error. */
 struct call read_call(char **argv);
 
-/* Execs `node dist/hgbuild.js` with these arguments. Returns only if Node or hgbuild.js is missing. */
+/* The command line of the real compiler. */
+char **compiler_argv(const struct call *call);
+
+/* The arguments of hgbuild.js that start a node and then repeat this call; NULL if the call starts no node. */
+char **node_arguments(const struct call *call, char **argv);
+
+/* Execs `node dist/hgbuild.js` with these arguments. Returns only if they are NULL, or Node or hgbuild.js is missing. */
 void exec_node(char **args);
 
 #endif

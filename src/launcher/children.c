@@ -65,10 +65,8 @@ static bool is_changed_by(const char *variable, const char *change) {
 }
 
 char **changed_environment(char **changes) {
-  size_t size = 1, count = 0;
-  for (char **variable = environ; *variable != NULL; variable++) size++;
-  for (char **change = changes; *change != NULL; change++) size++;
-  char **changed = reallocate(NULL, size * sizeof *changed);
+  size_t count = 0;
+  char **changed = reallocate(NULL, (list_length(environ) + list_length(changes) + 1) * sizeof *changed);
   for (char **variable = environ; *variable != NULL; variable++) {
     char **change = changes;
     while (*change != NULL && !is_changed_by(*variable, *change)) change++;
@@ -224,14 +222,7 @@ nfds_t poll_children(struct pollfd *fds) {
   return count;
 }
 
-static bool send_output(struct bytes *frame) {
-  if (frame->length == 0) return true;
-  end_frame(frame);
-  bool sent = send_frame(frame);
-  free(frame->at);
-  *frame = (struct bytes){0};
-  return sent;
-}
+static bool send_output(struct bytes *frame) { return frame->length == 0 || send_frame(frame); }
 
 /* Reads from a child's pipe. More follows a full output buffer, so those are collected before the agent is woken. */
 enum forward_result { FORWARDED, NOTHING_YET, AGENT_LOST };
@@ -270,10 +261,7 @@ bool report_end(uint32_t number, int status, const struct rusage *usage) {
   put_u64(&frame, micros(usage->ru_utime));
   put_u64(&frame, micros(usage->ru_stime));
   put_u64(&frame, max_rss_kib);
-  end_frame(&frame);
-  bool sent = send_frame(&frame);
-  free(frame.at);
-  return sent;
+  return send_frame(&frame);
 }
 
 static bool serve_child(struct child *child) {

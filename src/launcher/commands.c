@@ -42,9 +42,7 @@ void handle_agent_silence(char *const *args) {
   if (!has_last_step && !take_local_slot(args)) return;
   struct bytes frame = {0};
   begin_frame(&frame, GAVE_UP);
-  end_frame(&frame);
   send_frame(&frame);
-  free(frame.at);
   handle_agent_loss();
 }
 
@@ -54,10 +52,7 @@ bool send_failure(enum operation operation, int error, uint32_t run) {
   put_u8(&frame, (uint8_t)operation);
   put_u32(&frame, (uint32_t)error);
   put_u32(&frame, run);
-  end_frame(&frame);
-  bool sent = send_frame(&frame);
-  free(frame.at);
-  return sent;
+  return send_frame(&frame);
 }
 
 static void report_failure(enum operation operation, uint32_t run) {
@@ -66,12 +61,17 @@ static void report_failure(enum operation operation, uint32_t run) {
   if (!send_failure(operation, error, run)) handle_agent_loss();
 }
 
-static bool handle_run(struct fields *fields) {
+struct run take_run(struct fields *fields) {
   struct run run = {.number = take_u32(fields)};
   run.out = take_u8(fields);
   run.err = take_u8(fields);
   run.argv = take_list(fields);
   run.env = take_list(fields);
+  return run;
+}
+
+static bool handle_run(struct fields *fields) {
+  struct run run = take_run(fields);
   if (!well_formed(fields) || run.argv[0] == NULL || run.out > DISCARD || run.err > DISCARD) return false;
   bool shows = run.out == INHERIT || run.err == INHERIT;
   /* Buffered output must precede the child's and cannot be taken back, so first check that the program can run. */
@@ -95,10 +95,7 @@ static bool handle_compare(struct fields *fields) {
   put_u8(&frame, 0);
   put_u32(&frame, sees_all(states) ? 0 : 1);
   for (int cost = 0; cost < 3; cost++) put_u64(&frame, 0);
-  end_frame(&frame);
-  bool sent = send_frame(&frame);
-  free(frame.at);
-  return sent;
+  return send_frame(&frame);
 }
 
 static bool handle_exec(struct fields *fields) {
@@ -178,11 +175,7 @@ static bool handle_flush(struct fields *fields) {
 static bool handle_stat(struct fields *fields) {
   struct bytes frame = {0};
   begin_frame(&frame, STATS);
-  bool is_valid = put_stat_rows(&frame, *fields);
-  end_frame(&frame);
-  bool sent = is_valid && send_frame(&frame);
-  free(frame.at);
-  return sent;
+  return put_stat_rows(&frame, *fields) && send_frame(&frame);
 }
 #endif
 

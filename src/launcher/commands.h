@@ -2,6 +2,7 @@
 #ifndef HG_COMMANDS_H
 #define HG_COMMANDS_H
 
+#include "children.h"
 #include "constants.h"
 #include "platform.h"
 #include "wire.h"
@@ -23,6 +24,9 @@ void handle_agent_silence(char *const *args);
 
 /* Carries out recorded commands that write and print. Nothing is committed or shown yet. Returns false on any error. */
 bool repeat_commands(struct fields commands);
+
+/* Reads the fields that every RUN frame has. */
+struct run take_run(struct fields *fields);
 
 /* Tells the agent that a command has failed. Returns false if the connection is lost. */
 bool send_failure(enum operation operation, int error, uint32_t run);

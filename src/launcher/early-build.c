@@ -40,10 +40,7 @@ static char *new_build_id(void) {
 bool prepare_early_build(const struct call *call, struct run *run) {
   char *build = is_traced() || !find_saved_build(call, &saved) ? NULL : new_build_id();
   if (build == NULL || (fifo = open_start_fifo(build, saved.may_go_ahead)) < 0) return false;
-  struct bytes changes = {0};
-  for (char **change = saved.changes; *change != NULL; change++) put(&changes, change, sizeof *change);
-  put(&changes, (char *[]){text("HG_BUILD=%s", build), NULL}, 2 * sizeof(char *));
-  *run = (struct run){.argv = saved.argv, .env = (char **)(void *)changes.at};
+  *run = (struct run){.argv = saved.argv, .env = joined_lists(saved.changes, (char *[]){text("HG_BUILD=%s", build), NULL})};
   is_quiet = is_set_after("HG_QUIET", run->env);
   return true;
 }

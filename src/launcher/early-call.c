@@ -60,15 +60,13 @@ static bool has_object(char *const *outputs) {
  * That would cost too much for a precompiled header, or for the objects of a link that peers can help with.
  */
 static char **outputs_if_quick(const struct call *call, const struct last_run *last) {
-  struct bytes outputs = {0};
   for (char *const *arg = call->args; *arg != NULL; arg++)
     if (strncmp(*arg, "-flto", strlen("-flto")) == 0) return NULL;
   if (!last->has_state || last->cost_ms > QUICK_CALL_MAX_MS) return NULL;
   const char *linked = output_of_link(call);
   if (linked == NULL || strpbrk(linked, "\t\n") != NULL)
     return last->cost_ms > 0 && last->outputs != NULL && has_object(last->outputs) ? last->outputs : NULL;
-  put(&outputs, (const char *[]){linked, NULL}, 2 * sizeof linked);
-  return (char **)(void *)outputs.at;
+  return joined_lists((char *[]){(char *)linked, NULL}, (char *[]){NULL});
 }
 
 /* By this, the node recognizes the file even if the build has moved it. Mirrors `headDigest` in src/execution/privacy/file-parts.ts. */
@@ -103,19 +101,15 @@ static void report(const struct bytes *hello, char **outputs, double began_ms, i
 
 /* The node must hear of the outputs before the build goes on, so the compiler is our child. Returns if it cannot be started. */
 static void run_and_report(const struct call *call, char **outputs, enum early_event event) {
-  struct bytes hello = {0}, argv = {0};
+  struct bytes hello = {0};
   int reports = open_reports(), status;
   if (reports < 0 || close(reports) < 0 || !put_brief_hello(&hello, call)) return;
-  put(&argv, call->called_path == NULL ? &call->compiler : &call->called_path, sizeof(char *));
-  char **arg = call->args;
-  do put(&argv, arg, sizeof *arg);
-  while (*arg++ != NULL);
   install_signal_handlers(clean_up);
   tell_build(event);
   take_local_slot(call->args);
   set_recursion_guard();
   double began_ms = wall_time_ms();
-  struct run run = {.out = INHERIT, .err = INHERIT, .argv = (char **)(void *)argv.at, .env = (char *[]){NULL}, .executable = call->compiler};
+  struct run run = {.out = INHERIT, .err = INHERIT, .argv = compiler_argv(call), .env = (char *[]){NULL}, .executable = call->compiler};
   if (start_child(&run) != 0 || !await_last_step(&status)) exec_compiler();
   if (WIFEXITED(status)) report(&hello, outputs, began_ms, WEXITSTATUS(status));
   exit_with_status(status);

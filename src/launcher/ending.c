@@ -34,12 +34,7 @@ void compile_locally(enum fallback_reason why) {
 }
 
 void exec_compiler(void) {
-  size_t count = 0;
-  while (call->args[count] != NULL) count++;
-  char **argv = reallocate(NULL, (count + 2) * sizeof *argv);
-  argv[0] = call->called_path == NULL ? call->compiler : call->called_path;
-  memcpy(argv + 1, call->args, (count + 1) * sizeof *argv);
-  int error = exec_program(call->compiler, argv, false);
+  int error = exec_program(call->compiler, compiler_argv(call), false);
   fatal(error == ENOENT ? EXIT_NOT_FOUND : EXIT_NOT_RUNNABLE, NULL, "cannot run %s: %s", call->compiler, strerror(error));
 }
 

@@ -9,20 +9,36 @@
 #include "text.h"
 
 static const struct {
+  /* `value` is NULL if the option takes an argument. */
   const char *option, *variable, *value;
-} OPTIONS[] = LAUNCHER_OPTIONS;
+  bool is_for_launcher;
+} OPTIONS[] = HGBUILD_OPTIONS;
 enum { OPTION_COUNT = sizeof OPTIONS / sizeof *OPTIONS };
 
 static int option_of(const char *arg) {
+  const char *name = text("%.*s", (int)strcspn(arg, "="), arg);
   int option = 0;
-  while (option < OPTION_COUNT && strcmp(arg, OPTIONS[option].option) != 0) option++;
+  while (option < OPTION_COUNT && strcmp(OPTIONS[option].value == NULL ? name : arg, OPTIONS[option].option) != 0) option++;
   return option;
 }
 
+static bool is_option(const char *arg) { return arg != NULL && option_of(arg) < OPTION_COUNT; }
+
 size_t count_options(char *const *args) {
   size_t count = 0;
-  while (args[count] != NULL && option_of(args[count]) < OPTION_COUNT) count++;
+  while (is_option(args[count]) && OPTIONS[option_of(args[count])].is_for_launcher) count++;
   return count;
+}
+
+char **after_options(char **args) {
+  while (is_option(*args)) args += option_value(*args) == NULL && strchr(*args, '=') == NULL && args[1] != NULL ? 2 : 1;
+  return args;
+}
+
+const char *option_setting(const char *variable, char **args) {
+  for (char **end = after_options(args); args < end; args++)
+    if (is_option(*args) && strcmp(option_variable(*args), variable) == 0) return option_value(*args);
+  return getenv(variable);
 }
 
 const char *option_variable(const char *option) { return OPTIONS[option_of(option)].variable; }

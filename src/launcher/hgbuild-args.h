@@ -9,6 +9,12 @@ size_t count_options(char *const *args);
 const char *option_variable(const char *option);
 const char *option_value(const char *option);
 
+/* Skips all leading options but `--target`, `--help` and `--version`. */
+char **after_options(char **args);
+
+/* A variable's value, from one of the leading options or from the environment; NULL if it is not set. */
+const char *option_setting(const char *variable, char **args);
+
 /*
  * Whether hgbuild's own `--target=arm64` follows the compiler. Node handles it and runs us again without it. After
  * clang, the option belongs to clang.

@@ -9,6 +9,7 @@
 
 #include "agent-socket.h"
 #include "children.h"
+#include "commands.h"
 #include "descriptors.h"
 #include "early-build.h"
 #include "ending.h"
@@ -80,16 +81,6 @@ static int await_build(struct rusage *usage) {
   return status;
 }
 
-/* Parses the build command from a RUN frame. The build inherits both output streams. */
-static bool read_run(struct fields *fields, struct run *run) {
-  run->number = take_u32(fields);
-  run->out = take_u8(fields);
-  run->err = take_u8(fields);
-  run->argv = take_list(fields);
-  run->env = take_list(fields);
-  return well_formed(fields) && run->argv[0] != NULL;
-}
-
 /* Buffers the agent's messages until it sends the next step: run the build, or exit. */
 enum next { NEXT_EXIT, NEXT_RUN, AGENT_GONE };
 static enum next receive_next_step(struct run *run, int timeout_ms) {
@@ -97,7 +88,10 @@ static enum next receive_next_step(struct run *run, int timeout_ms) {
   struct fields fields;
   while (await_frame(&type, &fields, timeout_ms)) {
     if (type == EXIT) return NEXT_EXIT;
-    if (type == RUN) return read_run(&fields, run) ? NEXT_RUN : AGENT_GONE;
+    if (type == RUN) {
+      *run = take_run(&fields);
+      return well_formed(&fields) && run->argv[0] != NULL ? NEXT_RUN : AGENT_GONE;
+    }
     if (type != PRINT) continue;
     uint8_t stream = take_u8(&fields);
     size_t count;
@@ -130,13 +124,9 @@ static bool report_end_to_new_agent(const struct call *call, const struct run *r
 
 /* Has the connected node take a running build on. It answers as for a known build, and so numbers the run. */
 static void report_start(const struct call *call, struct run *run, int64_t elapsed_ms) {
-  struct bytes args = {0};
-  put(&args, &(char *){text("%lld", (long long)elapsed_ms)}, sizeof(char *));
-  char **arg = call->args;
-  do put(&args, arg, sizeof *arg);
-  while (*arg++ != NULL);
+  char **args = joined_lists((char *[]){text("%lld", (long long)elapsed_ms), NULL}, call->args);
   struct run taken;
-  bool is_sent = send_running_build(*call, STARTED_BUILD, (char **)(void *)args.at, run);
+  bool is_sent = send_running_build(*call, STARTED_BUILD, args, run);
   if (is_sent && receive_next_step(&taken, LAUNCHER_SILENCE_MS) == NEXT_RUN) run->number = taken.number;
   else disconnect_agent();
   close_start_fifo();

@@ -43,8 +43,7 @@ int main(int argc, char **argv) {
   if (command_tracer() == 0 && !has_tracer) repeat_call(&call);
   bool connected = connect_to_agent();
   /* hgbuild.js starts a node and runs us again. A tracer would wait for that node to exit. */
-  bool may_start_node = call.by_hgbuild && getenv("HG_NODE_STARTED") == NULL && !has_tracer;
-  if (!connected && may_start_node) exec_node(argv + 1);
+  if (!connected && !has_tracer) exec_node(node_arguments(&call, argv));
   install_signal_handlers(clean_up);
   if (!connected) compile_locally(NO_NODE);
   bool is_refused = serve_agent(&call) == REFUSED;
@@ -53,7 +52,8 @@ int main(int argc, char **argv) {
   remove_recursion_guard();
   restore_signals();
   /* A node that still runs may be of another version. hgbuild.js replaces it, or says why the call stays local. */
-  if (is_refused && may_start_node && all_utf8(argv) && all_utf8(environ) && ask_agent("status", "") != NULL) exec_node(argv + 1);
+  char **node_args = is_refused && !has_tracer ? node_arguments(&call, argv) : NULL;
+  if (node_args != NULL && ask_agent("status", "") != NULL) exec_node(node_args);
   if (!is_refused) repeat_call_again(&call);
   install_signal_handlers(clean_up);
   if (!is_refused && connect_to_agent()) serve_agent(&call);

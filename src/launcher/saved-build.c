@@ -17,12 +17,6 @@
 #include "text.h"
 #include "wire.h"
 
-static size_t length_of(char *const *list) {
-  size_t count = 0;
-  while (list[count] != NULL) count++;
-  return count;
-}
-
 static bool is_volatile(const char *variable) {
   static const char *const NAMES[] = VOLATILE_VARIABLES;
   size_t length = strcspn(variable, "=");
@@ -34,14 +28,11 @@ static bool is_volatile(const char *variable) {
 /* Mirrors `savedCall` in src/cli/build/saved-calls.ts. */
 static void name_call(const struct call *call, const char *cwd, char name[DIGEST_HEX_BYTES]) {
   struct sha256 hash = begin_sha256();
-  const char *head[] = {call->compiler, cwd, file_view(), text("%zu", length_of(call->args))};
+  const char *head[] = {call->compiler, cwd, file_view(), text("%zu", list_length(call->args))};
   for (size_t i = 0; i < sizeof head / sizeof *head; i++) add_text(&hash, head[i]);
   for (char **arg = call->args; *arg != NULL; arg++) add_text(&hash, *arg);
-  size_t count = length_of(environ);
-  char **sorted = memcpy(reallocate(NULL, (count + 1) * sizeof *sorted), environ, count * sizeof *sorted);
-  qsort(sorted, count, sizeof *sorted, by_text);
-  for (size_t i = 0; i < count; i++)
-    if (!is_volatile(sorted[i])) add_text(&hash, sorted[i]);
+  for (char **entry = sorted_list(environ); *entry != NULL; entry++)
+    if (!is_volatile(*entry)) add_text(&hash, *entry);
   end_sha256_in_hex(&hash, name);
 }
 
@@ -100,7 +91,7 @@ static bool may_be_local_only(const char *cwd) {
 
 /* The command as typed, with `option` inserted at `at` unless that is empty. NULL if an index is out of range. */
 static char **command_with(char **args, size_t command_at, size_t at, const char *option) {
-  size_t count = length_of(args);
+  size_t count = list_length(args);
   if (command_at >= count || at > count - command_at) return NULL;
   if (*option == '\0') return args + command_at;
   struct bytes argv = {0};

@@ -31,12 +31,8 @@ static void free_list(char **list) {
 
 /* The first argument is the working directory. We leave it again, so that its volume can be unmounted. */
 static bool handle_run(struct fields *fields) {
-  struct run run = {.number = take_u32(fields)};
-  run.out = take_u8(fields);
-  run.err = take_u8(fields);
-  char **args = take_list(fields);
-  run.argv = args + 1;
-  run.env = take_list(fields);
+  struct run run = take_run(fields);
+  char **args = run.argv++;
   if (fields->at < fields->end) run.executable = take_string(fields);
   bool is_valid = well_formed(fields) && args[0] != NULL && args[1] != NULL;
   int error = !is_valid ? EINVAL : chdir(args[0]) < 0 ? errno : start_child(&run);

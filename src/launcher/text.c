@@ -36,4 +36,23 @@ void *reallocate(void *old, size_t bytes) {
   return fresh;
 }
 
+size_t list_length(char *const *list) {
+  size_t count = 0;
+  while (list[count] != NULL) count++;
+  return count;
+}
+
+char **joined_lists(char *const *first, char *const *second) {
+  size_t before = list_length(first), after = list_length(second) + 1;
+  char **joined = memcpy(reallocate(NULL, (before + after) * sizeof *joined), first, before * sizeof *joined);
+  memcpy(joined + before, second, after * sizeof *joined);
+  return joined;
+}
+
 int by_text(const void *one, const void *other) { return strcmp(*(char *const *)one, *(char *const *)other); }
+
+char **sorted_list(char *const *list) {
+  char **sorted = joined_lists(list, (char *[]){NULL});
+  qsort(sorted, list_length(sorted), sizeof *sorted, by_text);
+  return sorted;
+}

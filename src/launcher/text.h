@@ -7,6 +7,11 @@
 /* Formats a newly allocated string, like `asprintf`. */
 char *text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
+/* These take NULL-terminated lists. A list that they return is new, but its strings are not copied. */
+size_t list_length(char *const *list);
+char **joined_lists(char *const *first, char *const *second);
+char **sorted_list(char *const *list);
+
 /* Compares two pointers to texts, for `qsort`. */
 int by_text(const void *one, const void *other);
 

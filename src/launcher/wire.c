@@ -46,16 +46,12 @@ void put_string(struct bytes *frame, const char *value) {
   put(frame, value, length);
 }
 
-void put_list(struct bytes *frame, char *const *values) { put_list_and(frame, values, (char *[]){NULL}); }
-
-void put_list_and(struct bytes *frame, char *const *values, char *const *more) {
+void put_list(struct bytes *frame, char *const *values) {
   size_t total = 0;
   for (char *const *value = values; *value != NULL; value++) total += strlen(*value) + 1;
-  for (char *const *value = more; *value != NULL; value++) total += strlen(*value) + 1;
   put_u32(frame, (uint32_t)total);
   make_room(frame, total);
   for (char *const *value = values; *value != NULL; value++) put(frame, *value, strlen(*value) + 1);
-  for (char *const *value = more; *value != NULL; value++) put(frame, *value, strlen(*value) + 1);
 }
 
 static const unsigned char *take(struct fields *fields, size_t count) {

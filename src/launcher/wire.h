@@ -25,8 +25,6 @@ void put_u32(struct bytes *frame, uint32_t value);
 void put_u64(struct bytes *frame, uint64_t value);
 void put_string(struct bytes *frame, const char *value);
 void put_list(struct bytes *frame, char *const *values);
-/* Like `put_list`, but appends a second list. */
-void put_list_and(struct bytes *frame, char *const *values, char *const *more);
 void end_frame(struct bytes *frame);
 
 /* A reader over a received frame. Any decoding error sets `bad`; check it before using the values. */

@@ -31,10 +31,7 @@ static void add_values(struct sha256 *hash, struct fields names) {
 
 /* Adds the sorted environment, without the values of those in the sorted list `unread`. */
 static void add_environment(struct sha256 *hash, struct fields unread) {
-  size_t count = 0;
-  while (environ[count] != NULL) count++;
-  char **sorted = memcpy(reallocate(NULL, (count + 1) * sizeof *sorted), environ, (count + 1) * sizeof *sorted);
-  qsort(sorted, count, sizeof *sorted, by_text);
+  char **sorted = sorted_list(environ);
   const char *next = take_text(&unread);
   for (char **entry = sorted; *entry != NULL; entry++) {
     while (*next != '\0' && strncmp(*entry, next, strlen(next)) > 0) next = take_text(&unread);

@@ -108,11 +108,10 @@ bool send_hello(const struct call *call) {
   put_list(&frame, call->args);
   put_list(&frame, variables);
   put_utc_offset(&frame);
-  end_frame(&frame);
   return is_valid && send_frame(&frame);
 }
 
-bool send_frame(const struct bytes *frame) {
+bool send_to_agent(const struct bytes *frame) {
   if (agent == INVALID_HANDLE_VALUE || frame->length > FRAME_HEAD_BYTES + LAUNCHER_FRAME_MAX_BYTES) return false;
   for (size_t at = 0; at < frame->length;) {
     DWORD sent = 0;

@@ -194,10 +194,7 @@ static enum forward_result forward(struct child *child, int stream, DWORD within
   put_u32(&frame, child->number);
   put_u8(&frame, (uint8_t)(stream + 1));
   put(&frame, (*capture)->chunk, count);
-  end_frame(&frame);
-  bool sent = send_frame(&frame);
-  free(frame.at);
-  return sent ? FORWARDED : AGENT_LOST;
+  return send_frame(&frame) ? FORWARDED : AGENT_LOST;
 }
 
 static bool report(const struct child *child, DWORD code) {
@@ -213,10 +210,7 @@ static bool report(const struct child *child, DWORD code) {
   put_u64(&frame, (uint64_t)times.TotalUserTime.QuadPart / 10); /* In units of 100 ns. */
   put_u64(&frame, (uint64_t)times.TotalKernelTime.QuadPart / 10);
   put_u64(&frame, memory.PeakProcessMemoryUsed / 1024);
-  end_frame(&frame);
-  bool sent = send_frame(&frame);
-  free(frame.at);
-  return sent;
+  return send_frame(&frame);
 }
 
 static void forget(struct child *child, DWORD code) {
