@@ -30,10 +30,12 @@ export async function fillPackage(source: string, folder: string, target: Packag
     compileBundlesWith(join(place, 'bin', node), dist)
   const licensed = target.nodeLicence ? unpackedPackage(target.nodeLicence, 'LICENSE') : unpacked
   cpSync(join(licensed, 'LICENSE'), join(place, 'LICENSE'))
-  if (isWindows)
+  if (isWindows) {
     for (const program of ['hg.exe', 'hybridgrid.exe', 'hgbuild.exe'])
       cpSync(join(dist, 'launcher.exe'), join(folder, 'bin', program))
-  else {
+    for (const script of globSync('bin/shell-init.*', { cwd: source }))
+      cpSync(join(source, script), join(folder, script))
+  } else {
     cpSync(join(source, 'bin'), join(folder, 'bin'), { recursive: true })
     // Starting a shell would add half to the time of a cache hit.
     rmSync(join(folder, 'bin/hgbuild'))

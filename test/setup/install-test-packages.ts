@@ -11,6 +11,7 @@ import { installMacTools, macToolsObstacle } from './mac-tools.ts'
 import { installNewerTools } from './newer-tools.ts'
 import { installNewestCompilers, newestCompilersObstacle } from './newest-compilers.ts'
 import { installPiImage } from './pi-image.ts'
+import { installPowerShell } from './powershell.ts'
 import { preparePackages, preparingObstacle } from './prepared-packages.ts'
 import { installRust } from './rust-toolchain.ts'
 import { installStorageTools } from './storage-tools.ts'
@@ -47,6 +48,7 @@ const PROGRAMS: Readonly<Record<string, readonly [packages: string, levels: read
   gcovr: ['gcovr', INTEGRATION],
   zsh: ['zsh', INTEGRATION],
   fish: ['fish', INTEGRATION],
+  tmux: ['tmux', INTEGRATION],
   gfortran: ['gfortran', INTEGRATION],
   lldb: ['lldb', INTEGRATION],
   scons: ['scons', ['lan']],
@@ -122,6 +124,7 @@ const TOOLS: readonly Requirement[] = [
   { name: 'Rust', levels: INTEGRATION, install: installRust, obstacle: condaForgeObstacle },
   { name: 'pip and uv', levels: BOTH, install: installPipAndUv, obstacle: condaForgeObstacle },
   { name: 'nvcc', levels: INTEGRATION, install: installCuda, obstacle: condaForgeObstacle },
+  { name: 'PowerShell', levels: INTEGRATION, install: installPowerShell, obstacle: condaForgeObstacle },
   { name: 'MinIO', levels: INTEGRATION, install: installStorageTools, obstacle: condaForgeObstacle },
   {
     name: 'an older glibc, a 32-bit glibc, Open MPI and sudo',
