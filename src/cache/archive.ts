@@ -1,15 +1,17 @@
 import { createHash } from 'node:crypto'
 import { type FileHandle, open, stat } from 'node:fs/promises'
 import { nextTurn } from '../base/clock.ts'
+import { SHA256_BYTES } from '../base/data/digest.ts'
 import { errnoOf, HybridgridError } from '../base/errors.ts'
 import type { ActionResult } from './action-result.ts'
 import { replaceArchive } from './archive-file.ts'
-import { encodeIndex, ImportedArchive, type IndexedFrame, indexedFrame } from './archive-index.ts'
+import { encodeIndex, type ImportedArchive, type IndexedFrame, indexedFrame, openImported } from './archive-index.ts'
 import type { Cache } from './cache.ts'
 import type { ActionKey } from './digest.ts'
 import { packBatch, storeBatch } from './entry-batches.ts'
 import { isOfSecondKey, MANIFEST_MAX_BYTES } from './manifests.ts'
 import { mayReplicate, totalBytes } from './mesh/cache-entry.ts'
+import { joinEntries } from './mesh/entry-lists.ts'
 import { type ArchivedPacks, encodePackEntry, isPackEntry, type PackSigner, verifyPackEntry } from './pack-entry.ts'
 import {
   decodePortableEntry,
@@ -27,7 +29,6 @@ import { bytesOnDisk } from './store/cache-file.ts'
 
 const TITLE = 'hybridgrid cache archive '
 const HEADER = Buffer.from(`${TITLE}1\n`)
-const CHECKSUM_BYTES = 32
 const READ_BYTES = 1024 * 1024
 /** The entries of a batch are in memory together, and are compressed or verified by one thread. */
 const BATCH_ENTRIES = 32
@@ -120,23 +121,20 @@ async function exportArchive(
     const since = task === 'export-used' ? cache.imports.of([file, cwd]) : undefined
     const listed = since === undefined ? cache.list() : usedSince(cache, since)
     const batches = inBatches(listed, ([, result]) => totalBytes(result))
-    const imported = await ImportedArchive.open(await cache.imports.readIndex())
-    try {
-      for await (const entries of overlapping(batches, (batch) => encode(batch, imported))) {
-        signal.throwIfAborted()
-        await write(Buffer.concat(entries.flatMap((entry) => [encodeLength(entry.length), entry])))
-      }
-    } finally {
-      await imported?.close() // Windows cannot replace an open file.
+    // It is closed before the archive is replaced, which Windows cannot do with an open file.
+    await using imported = await openImported(await cache.imports.readIndex())
+    for await (const entries of overlapping(batches, (batch) => encode(batch, imported))) {
+      signal.throwIfAborted()
+      await write(joinEntries(entries))
     }
     let signer: PackSigner | undefined
     for (const pack of packs?.shipped.forArchive(exported, since ?? Number.NEGATIVE_INFINITY) ?? []) {
       signal.throwIfAborted()
       signer ??= await packs?.signer()
       const entry = signer && (await encodePackEntry(signer, meshKey, pack))
-      if (entry !== undefined) await write(Buffer.concat([encodeLength(entry.length), entry]))
+      if (entry !== undefined) await write(joinEntries([entry]))
     }
-    await write(encodeLength(0))
+    await write(joinEntries([new Uint8Array()]))
     await write(checksum.copy().digest())
     if (counts.results === 0) kept = await usefulArchive(file, marked, signal)
     return kept === undefined
@@ -176,9 +174,8 @@ async function usefulArchive(
   marked: Pick<ReadonlySet<string>, 'has'>,
   signal: AbortSignal,
 ): Promise<ArchiveCounts | undefined> {
-  let handle: FileHandle | undefined
   try {
-    handle = await open(file)
+    await using handle = await open(file)
     let results = 0
     for await (const entry of entriesIn(handle, file, signal)) {
       if (marked.has(entry.key)) return undefined
@@ -188,8 +185,6 @@ async function usefulArchive(
   } catch (error) {
     if (error instanceof ArchiveError || errnoOf(error) === 'ENOENT') return undefined
     throw error
-  } finally {
-    await handle?.close()
   }
 }
 
@@ -200,11 +195,10 @@ async function importArchive(
   signal: AbortSignal,
 ): Promise<ArchiveCounts> {
   const { cache, maxBytes } = components
-  let handle: FileHandle | undefined
   try {
     const stats = await stat(file)
     if (!stats.isFile()) throw notRegular(file) // Opening a pipe would wait for its writer.
-    handle = await open(file)
+    await using handle = await open(file)
     await refuseOversized(entriesIn(handle, file, signal), file, maxBytes)
     await cache.whenLoaded()
     const skipped: Record<string, number> = {}
@@ -236,8 +230,6 @@ async function importArchive(
   } catch (error) {
     await cache.imports.noteFailed([file, cwd])
     throw explained(error, `${file} cannot be read`, 'name a file that `hg cache export` has written')
-  } finally {
-    await handle?.close()
   }
 }
 
@@ -295,7 +287,7 @@ async function* entriesIn(handle: FileHandle, file: string, signal: AbortSignal)
     yield { ...entry, end: position }
   }
   const expected = checksum.copy().digest()
-  if (!expected.equals(await readUpTo(CHECKSUM_BYTES + 1))) throw damaged('its checksum is wrong')
+  if (!expected.equals(await readUpTo(SHA256_BYTES + 1))) throw damaged('its checksum is wrong')
 }
 
 async function* inBatches<T>(
@@ -326,12 +318,6 @@ async function* overlapping<T, R>(batches: AsyncIterable<T>, work: (batch: T) =>
   } finally {
     await Promise.allSettled(running)
   }
-}
-
-function encodeLength(length: number): Uint8Array {
-  const bytes = Buffer.alloc(4)
-  bytes.writeUInt32BE(length)
-  return bytes
 }
 
 function refusal(problem: string, hint: string): ArchiveError {

@@ -2,17 +2,15 @@ import type { Clock } from '../base/clock.ts'
 import { ACTION_PRINTED_MAX_BYTES } from '../base/limits/cache-limits.ts'
 
 /** Why a compile is not looked up or stored in the cache. */
-const UNCACHEABLE_REASONS = [
+export type UncacheableReason =
   /** It may use `__TIME__`. */
-  'tells-time',
+  | 'tells-time'
   /** It may use `__TIMESTAMP__`. */
-  'tells-timestamp',
-  'failed',
-  'prints-much',
+  | 'tells-timestamp'
+  | 'failed'
+  | 'prints-much'
   /** It used `__DATE__`, and the date changed during the compile. */
-  'date-changed',
-] as const
-export type UncacheableReason = (typeof UNCACHEABLE_REASONS)[number]
+  | 'date-changed'
 
 /** Which of the time macros a compile may expand. */
 export interface ClockUse {
@@ -58,12 +56,9 @@ export function whyNotStored(compile: EndedRun): UncacheableReason | undefined {
 }
 
 /** Like `whyNotStored`, for a compile that uses no time macros. */
-export function whyNothingToStore({
-  exitCode,
-  stdoutBytes,
-}: Pick<EndedRun, 'exitCode' | 'stdoutBytes'>): UncacheableReason | undefined {
-  if (exitCode !== 0) return 'failed'
-  return stdoutBytes > ACTION_PRINTED_MAX_BYTES ? 'prints-much' : undefined
+export function whyNothingToStore(run: Pick<EndedRun, 'exitCode' | 'stdoutBytes'>): UncacheableReason | undefined {
+  if (run.exitCode !== 0) return 'failed'
+  return run.stdoutBytes > ACTION_PRINTED_MAX_BYTES ? 'prints-much' : undefined
 }
 
 /** The date that `__DATE__` has for a compile, in the form `2030-01-31`. */

@@ -326,9 +326,8 @@ export class CompileCache {
     signal: AbortSignal,
     sharing: Sharing,
   ): Promise<CacheHit | undefined> {
-    const hit = (await sharing.storage?.fetch(key, signal, sharing.costMs))
-      ? await this.#find(key, outputs, signal)
-      : undefined
+    if (!(await sharing.storage?.fetch(key, signal, sharing.costMs))) return undefined
+    const hit = await this.#find(key, outputs, signal)
     return hit && this.#fromStorage(key, hit, sharing)
   }
 

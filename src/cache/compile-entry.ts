@@ -41,16 +41,8 @@ export function resultOf({ result, contents }: CacheEntry<Content>): CompileResu
     executables: result.outputs.flatMap(({ path, isExecutable }) => (isExecutable ? path : [])),
   }
   const privacy = result.signature === undefined && { isPrivate: true }
-  return {
-    outputs,
-    stdout,
-    stderr,
-    costMs,
-    producer,
-    ...(diagnostics.size > 0 && { diagnostics }),
-    ...modes,
-    ...privacy,
-  }
+  const formats = diagnostics.size > 0 && { diagnostics }
+  return { outputs, stdout, stderr, costMs, producer, ...formats, ...modes, ...privacy }
 }
 
 /** An output's digest, computed only if it is not known yet. */

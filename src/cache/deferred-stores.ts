@@ -1,5 +1,6 @@
 import { DEFERRED_STORES_MAX } from '../base/limits/limits.ts'
 import type { CompileResult } from './compile-result.ts'
+import { outputBytes } from './compile-result.ts'
 import type { ActionKey } from './digest.ts'
 import type { QuietTimes } from './store/quiet-times.ts'
 
@@ -42,7 +43,7 @@ export class DeferredStores {
   /** Queues a result, or returns false if there is no room. Once half full, the queue drains even during a build. */
   add(key: ActionKey, result: CompileResult, costMs: number): boolean {
     if (this.#waiting.has(key)) return true
-    const bytes = sizeOf(result)
+    const bytes = outputBytes(result) + result.stdout.length + result.stderr.length
     if (this.#fills(1, bytes) || this.#stopping.signal.aborted) return false
     this.#waiting.set(key, { result, costMs, bytes })
     this.#bytes += bytes
@@ -99,10 +100,4 @@ export class DeferredStores {
     const { maxBytes } = this.#components
     return this.#waiting.size >= share * DEFERRED_STORES_MAX || this.#bytes + bytes > share * maxBytes
   }
-}
-
-function sizeOf({ outputs, stdout, stderr }: CompileResult): number {
-  let bytes = stdout.length + stderr.length
-  for (const output of outputs.values()) bytes += output.length
-  return bytes
 }

@@ -1,3 +1,4 @@
+import { disposable } from '../base/async/disposable.ts'
 import type { ActionResult } from './action-result.ts'
 import { type LocalStore, openEntry, packOutputs, storeEntry, totalBytes, unpackOutputs } from './mesh/cache-entry.ts'
 import { type EntryChecks, type PortableEntry, type Rejection, whyRejected } from './portable-entry.ts'
@@ -35,22 +36,19 @@ export async function storeBatch(
 ): Promise<readonly StoreOutcome[]> {
   const rejections = await Promise.all(entries.map((entry) => whyRejected(checks, entry)))
   const valid = entries.filter((_, at) => rejections[at] === undefined)
-  const release = store.blobs.hold(valid.flatMap(({ result }) => result.outputs.map(({ digest }) => digest)))
-  try {
-    const written = isLarge(valid.map(({ result }) => result))
-      ? await store.blobs.writePacked(valid.map(({ result, packedOutputs }) => [result.outputs, packedOutputs]))
-      : []
-    const finish = async (entry: PortableEntry): Promise<StoreOutcome> => {
-      const { key, result, packedOutputs } = entry
-      if (written[valid.indexOf(entry)]) return (await store.results.store(key, result)) ? 'stored' : 'unwritten'
-      const unpacked = await unpackOutputs(result, packedOutputs).catch(() => undefined)
-      if (unpacked === undefined) return 'damaged'
-      return (await storeEntry(store, key, unpacked)) ? 'stored' : 'unwritten'
-    }
-    return await Promise.all(entries.map((entry, at) => rejections[at] ?? finish(entry)))
-  } finally {
-    release()
+  const digests = valid.flatMap(({ result }) => result.outputs.map(({ digest }) => digest))
+  using _held = disposable(store.blobs.hold(digests))
+  const written = isLarge(valid.map(({ result }) => result))
+    ? await store.blobs.writePacked(valid.map(({ result, packedOutputs }) => [result.outputs, packedOutputs]))
+    : []
+  const finish = async (entry: PortableEntry): Promise<StoreOutcome> => {
+    const { key, result, packedOutputs } = entry
+    if (written[valid.indexOf(entry)]) return (await store.results.store(key, result)) ? 'stored' : 'unwritten'
+    const unpacked = await unpackOutputs(result, packedOutputs).catch(() => undefined)
+    if (unpacked === undefined) return 'damaged'
+    return (await storeEntry(store, key, unpacked)) ? 'stored' : 'unwritten'
   }
+  return await Promise.all(entries.map((entry, at) => rejections[at] ?? finish(entry)))
 }
 
 function isLarge(results: readonly ActionResult[]): boolean {

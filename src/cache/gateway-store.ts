@@ -29,17 +29,13 @@ export interface LocalEntriesComponents extends LocalStore {
   readonly producer: string
 }
 
-export interface LocalEntriesInit {
-  /** The size of the whole cache. A larger value would be evicted as soon as it was stored. */
-  readonly maxBytes: number
-}
-
 /** Gateway entries in the local store. */
 export class LocalEntries implements GatewayStore {
   readonly #components: LocalEntriesComponents
+  /** The size of the whole cache. A larger value would be evicted as soon as it was stored. */
   readonly #maxBytes: number
 
-  constructor(components: LocalEntriesComponents, { maxBytes }: LocalEntriesInit) {
+  constructor(components: LocalEntriesComponents, { maxBytes }: { readonly maxBytes: number }) {
     this.#components = components
     this.#maxBytes = maxBytes
   }
@@ -54,28 +50,23 @@ export class LocalEntries implements GatewayStore {
 
   async store(name: EntryName, content: EntryContent): Promise<boolean> {
     if (content.bytes.length > this.#maxBytes) return false
-    const { results } = this.#components
-    const existing = results.find(entryKey(name.path))
+    const existing = this.#components.results.find(entryKey(name.path))
     if (existing !== undefined && valueIn(name, existing)?.digest === content.digest) return true
-    return this.#store(name, content, entryResult(name.path, content, this.#stamp(existing)))
+    return this.#store(name, content, existing)
   }
 
   async remove(name: EntryName): Promise<boolean> {
-    const { results } = this.#components
-    const existing = results.find(entryKey(name.path))
+    const existing = this.#components.results.find(entryKey(name.path))
     if (existing === undefined || valueIn(name, existing) === undefined) return false
-    return this.#store(name, NOTHING, entryResult(name.path, 'removed', this.#stamp(existing)))
+    return this.#store(name, 'removed', existing)
   }
 
-  async #store(name: EntryName, { bytes }: EntryContent, result: ActionResult): Promise<boolean> {
-    const { signatures } = this.#components
-    const key = entryKey(name.path)
-    return storeEntry(this.#components, key, { result: await signedResult(signatures, key, result), contents: [bytes] })
-  }
-
-  /** A timestamp later than that of the replaced entry, even if that came from a clock that is ahead. */
-  #stamp(existing: ActionResult | undefined): Pick<ActionResult, 'producer' | 'createdAt'> {
-    const { clock, producer } = this.#components
-    return { producer, createdAt: Math.max(Math.round(clock.wallTime()), (existing?.createdAt ?? 0) + 1) }
+  async #store({ path }: EntryName, value: EntryContent | 'removed', existing: ActionResult | undefined) {
+    const { clock, producer, signatures } = this.#components
+    // Later than the replaced entry, even if that came from a clock that is ahead.
+    const createdAt = Math.max(Math.round(clock.wallTime()), (existing?.createdAt ?? 0) + 1)
+    const result = await signedResult(signatures, entryKey(path), entryResult(path, value, { producer, createdAt }))
+    const { bytes } = value === 'removed' ? NOTHING : value
+    return storeEntry(this.#components, entryKey(path), { result, contents: [bytes] })
   }
 }

@@ -1,7 +1,6 @@
 import { encode } from 'cborg'
-import { bytesOf } from '../base/data/content.ts'
+import { isInStore } from '../base/data/content.ts'
 import { bytesUpTo, fields, text } from '../base/data/shape.ts'
-import { ifThere } from '../base/files/if-there.ts'
 import type { SavedStateComponents } from '../base/state/saved-state.ts'
 import { decodeAs } from '../protocols/cbor.ts'
 import type { ActionResult } from './action-result.ts'
@@ -34,7 +33,8 @@ export async function findManifest(
   signal: AbortSignal,
 ): Promise<Uint8Array | undefined> {
   const hit = await cache.look(key, [name], 'mesh', signal, sharing)
-  const bytes = ifThere(() => bytesOf(hit?.result.outputs.get(name)))
+  const content = hit?.result.outputs.get(name)
+  const bytes = content && isInStore(content) ? content.read() : content
   hit?.result.stored?.release()
   return bytes
 }

@@ -1,3 +1,4 @@
+import { disposable } from '../base/async/disposable.ts'
 import { pause } from '../base/async/repeat.ts'
 import { Slots } from '../base/async/slots.ts'
 import { untilAborted } from '../base/async/until-aborted.ts'
@@ -46,27 +47,20 @@ export class ResultMemory {
    */
   async reserve(bytes: number, signal: AbortSignal): Promise<() => void> {
     if (bytes <= RESULT_UNCOUNTED_MAX_BYTES) return () => undefined
-    const first = await this.#line.acquire(signal)
-    try {
-      while (this.#heldBytes > 0 && this.#heldBytes + bytes > this.#maxBytes) {
-        const { promise, resolve } = Promise.withResolvers<void>()
-        this.#onRelease = resolve
-        await untilAborted(promise, signal)
-      }
-      // Lets the job before this one return and drop its result.
-      if (bytes > this.#maxBytes) await this.#components.clock.sleep(0, signal)
-      this.#components.collectGarbage(bytes)
-      return this.#hold(bytes)
-    } finally {
-      first.release()
+    using _first = disposable((await this.#line.acquire(signal)).release)
+    while (this.#heldBytes > 0 && this.#heldBytes + bytes > this.#maxBytes) {
+      const { promise, resolve } = Promise.withResolvers<void>()
+      this.#onRelease = resolve
+      await untilAborted(promise, signal)
     }
+    // Lets the job before this one return and drop its result.
+    if (bytes > this.#maxBytes) await this.#components.clock.sleep(0, signal)
+    this.#components.collectGarbage(bytes)
+    return this.#hold(bytes)
   }
 
   /** One job's access. It holds at most one reservation, so that a second attempt does not wait for the first one's room. */
-  forJob(): Pick<ResultMemory, 'fits'> & {
-    reserve(bytes: number, signal: AbortSignal): Promise<void>
-    release(): void
-  } {
+  forJob() {
     const held: (() => void)[] = []
     const release = () => {
       for (const each of held.splice(0)) each()
@@ -75,7 +69,7 @@ export class ResultMemory {
       release()
       held.push(await this.reserve(bytes, signal))
     }
-    return { fits: (bytes) => this.fits(bytes), reserve, release }
+    return { fits: (bytes: number) => this.fits(bytes), reserve, release }
   }
 
   #hold(bytes: number): () => void {

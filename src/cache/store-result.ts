@@ -1,17 +1,16 @@
 import type { Clock } from '../base/clock.ts'
 import type { Producer } from '../protocols/producer.ts'
-import type { Origin } from './action-result.ts'
 import { digestOf, outputsOf, resultOf } from './compile-entry.ts'
 import type { CompileResult } from './compile-result.ts'
 import type { ActionKey } from './digest.ts'
 import { fingerprintOf } from './fingerprint.ts'
-import type { LargeOutputsComponents } from './large-outputs.ts'
-import { openEntry, storeEntry } from './mesh/cache-entry.ts'
+import { type LocalStore, openEntry, storeEntry } from './mesh/cache-entry.ts'
 import { type Signatures, signedResult } from './mesh/signatures.ts'
 import type { ResultRules } from './result-rules.ts'
 import { diagnosticsPath, mergedDiagnostics } from './stored-diagnostics.ts'
 
-export interface StoreResultComponents extends Pick<LargeOutputsComponents, 'localStore'> {
+export interface StoreResultComponents {
+  readonly localStore: LocalStore
   readonly clock: Clock
   readonly signatures: Pick<Signatures, 'sign'>
   /** This node, which signs the results that it stores. */
@@ -36,17 +35,8 @@ export function prevailing(components: StoreResultComponents, key: ActionKey, ma
 }
 
 /** The node that made a result, if that is known. */
-export function producerOf(
-  components: StoreResultComponents,
-  { producer, wasCached }: CompileResult,
-): Producer | undefined {
-  return producer ?? (wasCached ? undefined : components.producer)
-}
-
-function originOf(components: StoreResultComponents, made: CompileResult): Origin | undefined {
-  const producer = producerOf(components, made)
-  const epoch = made.wasCached ? 0 : components.rules.epoch
-  return producer && { id: producer.id, name: producer.name, epoch, replaces: made.replaces === true }
+export function producerOf(components: StoreResultComponents, made: CompileResult): Producer | undefined {
+  return made.producer ?? (made.wasCached ? undefined : components.producer)
 }
 
 /** Signs a result and writes it to the local store. Resolves to whether the key now has a result. */
@@ -56,10 +46,12 @@ export async function storeResult(
   made: CompileResult,
   costMs: number,
 ): Promise<boolean> {
-  const origin = originOf(components, made)
-  if (made.replaces) components.localStore.results.discard(key)
-  const { stdout, stderr, ...merged } = await withStoredDiagnostics(components, key, made)
-  const { clock, localStore, signatures, producer } = components
+  const { clock, localStore, signatures, producer, rules } = components
+  const maker = producerOf(components, made)
+  const epoch = made.wasCached ? 0 : rules.epoch
+  const origin = maker && { id: maker.id, name: maker.name, epoch, replaces: made.replaces === true }
+  if (made.replaces) localStore.results.discard(key)
+  const { stdout, stderr, ...merged } = await withStoredDiagnostics(localStore, key, made)
   const diagnostics = [...(merged.diagnostics ?? [])].map(
     ([format, bytes]) => [diagnosticsPath(format), bytes] as const,
   )
@@ -84,14 +76,9 @@ export async function storeResult(
 }
 
 /** Adds the diagnostics that are already stored for this action in other formats. */
-async function withStoredDiagnostics(
-  components: StoreResultComponents,
-  key: ActionKey,
-  made: CompileResult,
-): Promise<CompileResult> {
-  const { localStore } = components
-  const found = made.diagnostics === undefined && made.stderr.length === 0 ? undefined : localStore.results.find(key)
-  const cacheEntry = found && (await openEntry(localStore, found))
+async function withStoredDiagnostics(store: LocalStore, key: ActionKey, made: CompileResult): Promise<CompileResult> {
+  const found = made.diagnostics === undefined && made.stderr.length === 0 ? undefined : store.results.find(key)
+  const cacheEntry = found && (await openEntry(store, found))
   const cached = cacheEntry && (made.moveMessages ?? ((same) => same))(resultOf(cacheEntry))
   return cached === undefined ? made : mergedDiagnostics(made, cached)
 }

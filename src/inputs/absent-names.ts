@@ -30,7 +30,7 @@ export class AbsentNames implements NotedAbsences {
   }
 
   get versions(): number {
-    return this.areUnlisted ? this.#versions : sumOfVersions(this.entries)
+    return this.areUnlisted ? this.#versions : this.entries.reduce((sum, { version }) => sum + version, 0)
   }
 
   /** Revalidates and notes them: one by one if their directory has changed. */
@@ -55,10 +55,4 @@ export class AbsentNames implements NotedAbsences {
     this.#changes = changes
     this.#versions = versions
   }
-}
-
-function sumOfVersions(entries: readonly FileEntry[]): number {
-  let sum = 0
-  for (const { version } of entries) sum += version
-  return sum
 }

@@ -11,17 +11,20 @@ export interface RealFile {
 
 /** An entry of the path table. It changes in place, and `version` then grows. */
 export interface NotedFile {
+  /** Absolute, as a compiler would open it. */
   readonly path: string
   readonly name: string
   readonly folder: NotedFolder
+  /** `blocked` means inaccessible or neither file nor directory, and stops a compiler's search. */
   readonly state: 'file' | 'folder' | 'absent' | 'blocked'
+  /** Set when `state` is `file`. */
   readonly stat: FileStat | undefined
   /** If the file was read, an answer depends on this and not on `stat`. */
   readonly content: { readonly digest: Sha256Hex; readonly bytes: number } | undefined
   /** Whether any change since `content` was read would show in `stat`. */
   readonly settled: boolean
   readonly version: number
-  /** Equal to the directory's `changes` if its listing lacks this name. */
+  /** Equal to the directory's `changes` if its listing lacks this name. That proof holds until the directory changes again. */
   readonly listedAt: number
   /** What input trees have for this file: `described` if `path` is a real path, and otherwise the route's `file`. */
   readonly described?: RealFile | undefined

@@ -9,23 +9,12 @@ export interface FileContent {
   readonly bytes: number
 }
 
-/** What is at a path. `blocked` means inaccessible or neither file nor directory, and stops a compiler's search. */
-export type FileState = 'file' | 'folder' | 'absent' | 'blocked'
+export type FileState = NotedFile['state']
 
 /** The cached state of a path. Only the table modifies its read-only fields. */
-export interface FileEntry {
-  /** Absolute, as a compiler would open it. */
-  readonly path: string
+export interface FileEntry extends Pick<NotedFile, 'path' | 'name' | 'state' | 'stat' | 'version' | 'listedAt'> {
   /** The directory that contains the path. */
   readonly folder: Readonly<Folder>
-  readonly name: string
-  readonly state: FileState
-  /** Set when `state` is `file`. */
-  readonly stat: FileStat | undefined
-  /** Incremented whenever the state or the content is found to have changed. */
-  readonly version: number
-  /** The directory's `changes` when it last proved the path absent. That proof holds until the directory changes again. */
-  readonly listedAt: number
   /** The last traversal that visited this entry, set by that traversal. This is cheaper than a visited set. */
   mark: number
   route: FileRoute | undefined
@@ -48,7 +37,6 @@ export interface Entry extends FileEntry, NotedFile {
   tasks: Map<object, Promise<unknown>> | undefined
   /** Set when another thread could not read a settled version. A file that keeps changing must hold nobody up. */
   skipsThreads: boolean
-  /** Whether any change since the content was read would show in `stat`. */
   settled: boolean
 }
 

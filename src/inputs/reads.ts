@@ -126,12 +126,8 @@ export class Reads {
   /** The entries of a directory, in the file system's order; none if it cannot be read. */
   entriesIn(folder: string): readonly Dirent[] {
     const entries: Dirent[] = []
-    const opened = this.stat(folder) && ifThere(() => opendirSync(folder))
-    try {
-      for (let entry = opened?.readSync(); entry; entry = opened?.readSync()) entries.push(entry)
-    } finally {
-      opened?.closeSync()
-    }
+    using opened = this.stat(folder) && ifThere(() => opendirSync(folder))
+    for (let entry = opened?.readSync(); entry; entry = opened?.readSync()) entries.push(entry)
     return entries
   }
 

@@ -75,16 +75,15 @@ type Flags<A extends string, B extends string> = Readonly<Record<A, boolean> & P
 export function flags<A extends string, B extends string = never>(
   always: Readonly<Record<A, number>>,
   optional?: Readonly<Record<B, number>>,
-): Layout<Flags<A, B>> {
+): Layout<Flags<A, B>> & { byteOf(set: Partial<Record<A | B, boolean>>): number } {
   const all = Object.entries<number>({ ...always, ...optional })
-  return single<Flags<A, B>>(
-    (fields) => {
-      const byte = fields.u8()
-      const known = all.filter(([name, bit]) => name in always || byte & bit)
-      return Object.fromEntries(known.map(([name, bit]) => [name, (byte & bit) !== 0])) as Flags<A, B>
-    },
-    (set: object) => u8(all.reduce((byte, [name, bit]) => (Reflect.get(set, name) ? byte | bit : byte), 0)),
-  )
+  const byteOf = (set: object) => all.reduce((byte, [name, bit]) => (Reflect.get(set, name) ? byte | bit : byte), 0)
+  const read = (fields: FieldReader) => {
+    const byte = fields.u8()
+    const known = all.filter(([name, bit]) => name in always || byte & bit)
+    return Object.fromEntries(known.map(([name, bit]) => [name, (byte & bit) !== 0])) as Flags<A, B>
+  }
+  return { ...single(read, (set) => u8(byteOf(set))), byteOf }
 }
 
 /** One byte that stands for a word. */

@@ -61,23 +61,25 @@ const VERSION = converted(U32, {
   write: (version) => version,
 })
 
+export const CALL_FLAGS = flags(
+  {
+    /** stderr is a terminal, so a compiler would colour its diagnostics. */
+    stderrIsTerminal: STDERR_IS_TERMINAL,
+    /** Invoked as `hgbuild cc …`, which reports on stderr where the compile ran. */
+    announcesPlace: ANNOUNCES_PLACE,
+  },
+  {
+    /** MAKEFLAGS names a jobserver whose descriptors are not open. Only the launcher for POSIX systems can tell. */
+    jobserverIsClosed: JOBSERVER_IS_CLOSED,
+    /** stdout is a terminal, so a tool may colour what it prints there. */
+    stdoutIsTerminal: STDOUT_IS_TERMINAL,
+    /** Nobody can see in which order stdout and stderr are written. Only the launcher for POSIX systems tells. */
+    streamsAreSeparate: STREAMS_ARE_SEPARATE,
+  },
+)
+
 const CALL = joined(
-  flags(
-    {
-      /** stderr is a terminal, so a compiler would colour its diagnostics. */
-      stderrIsTerminal: STDERR_IS_TERMINAL,
-      /** Invoked as `hgbuild cc …`, which reports on stderr where the compile ran. */
-      announcesPlace: ANNOUNCES_PLACE,
-    },
-    {
-      /** MAKEFLAGS names a jobserver whose descriptors are not open. Only the launcher for POSIX systems can tell. */
-      jobserverIsClosed: JOBSERVER_IS_CLOSED,
-      /** stdout is a terminal, so a tool may colour what it prints there. */
-      stdoutIsTerminal: STDOUT_IS_TERMINAL,
-      /** Nobody can see in which order stdout and stderr are written. Only the launcher for POSIX systems tells. */
-      streamsAreSeparate: STREAMS_ARE_SEPARATE,
-    },
-  ),
+  CALL_FLAGS,
   struct({
     umask: U32,
     /** The launcher's file system view; see `fileView`. Under another program's tracer, `TRACED_VIEW` follows it. */

@@ -1,16 +1,11 @@
-import type { CallRecords } from '../cache/call-records.ts'
 import { isPackName } from '../cache/pack-entry.ts'
 import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
 import { type LocalAnswer, type LocalAnswerComponents, localAnswer, planAgain } from './local-answer.ts'
 import { partName } from './packs/option-set.ts'
 import type { Packs } from './packs/packs.ts'
-import { decodeDetails } from './record-details.ts'
-import { versionsIn } from './record-format.ts'
+import { detailsOfVersion } from './record-details.ts'
 
-export type CheckRecordComponents = LocalAnswerComponents & {
-  readonly records: Pick<CallRecords, 'read'>
-  readonly packs: Pick<Packs, 'find'>
-}
+export type CheckRecordComponents = LocalAnswerComponents & { readonly packs: Pick<Packs, 'find'> }
 
 /** Plans a call that its launcher is about to repeat, and says how the node's answer differs from the record's, if it does. */
 export async function checkRecord(
@@ -38,7 +33,6 @@ function expectation(
   const part = isPackName(name) ? packs.find(name)?.find(partName(args), crc) : undefined
   const digests = (outputs: readonly { readonly digest: string }[]) => outputs.map(({ digest }) => digest).join()
   if (part !== undefined) return ({ commands }) => digests(commands) === digests(part.details.outputs)
-  const version = versionsIn(name, records.read(name)).find((each) => each.crc === crc)
-  const details = version && decodeDetails(version)
+  const details = detailsOfVersion(records, name, crc)
   return details && (({ digest }) => digest === details.answer)
 }

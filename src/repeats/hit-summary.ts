@@ -1,25 +1,10 @@
-import { isSha256, type Sha256Hex } from '../base/data/digest.ts'
-import {
-  added,
-  count,
-  fields,
-  flag,
-  inJson,
-  list,
-  number,
-  type Shape,
-  type Shaped,
-  text,
-  word,
-} from '../base/data/shape.ts'
-import { RECORD_MAX_BYTES } from '../base/launcher/record-constants.ts'
-import type { ActionKey } from '../cache/digest.ts'
-import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
-import type { ToolchainId } from '../toolchain/toolchain.ts'
-
-const many = <T>(item: Shape<T>) => list(item, RECORD_MAX_BYTES)
-const isDigest = (value: unknown): value is Sha256Hex => text(value) && isSha256(value)
-const isKey = (value: unknown): value is ActionKey => isDigest(value)
+import { isSha256 } from '../base/data/digest.ts'
+import { added, count, fields, flag, inJson, number, type Shaped, text, word } from '../base/data/shape.ts'
+import type { Moment } from '../cache/cacheable.ts'
+import { isActionKey } from '../cache/digest.ts'
+import { type Call, callOf, isTypedByUser } from '../execution/calls/call.ts'
+import { isToolchain, many } from './record-format.ts'
+import { RecordingLauncher } from './recording-launcher.ts'
 
 export const isSummarizedHello = fields({
   type: word('hello'),
@@ -37,10 +22,10 @@ export const isSummarizedHello = fields({
   announcesPlace: flag,
 })
 
-/** A hello without what may differ between the calls that use one record. */
-export function summarizedHello(hello: LauncherHello): Shaped<typeof isSummarizedHello> {
-  const { env: _env, fileView: _view, realCwd: _cwd, utcOffsetSeconds: _offset, record: _record, ...rest } = hello
-  return rest
+/** A call without what may differ between the calls that use one record. */
+export function summarizedCall(call: Call): Pick<HitSummary, 'hello' | 'isTyped'> {
+  const { env: _env, fileView: _view, realCwd: _cwd, utcOffsetSeconds: _offset, record: _record, ...hello } = call.hello
+  return { hello, isTyped: isTypedByUser({ ...call, options: { ...call.options, build: undefined } }) }
 }
 
 /** All that the node needs to account for a hit that a launcher has repeated. It has no variable that could be secret. */
@@ -60,10 +45,10 @@ const isSummary = fields({
   /** Whether a user has typed it, provided that it belongs to no build. */
   isTyped: flag,
   costMs: number,
-  key: isKey,
-  toolchains: many((value): value is ToolchainId => text(value)),
-  results: many(fields({ key: isKey, isShared: flag })),
-  blobs: many(isDigest),
+  key: isActionKey,
+  toolchains: many(isToolchain),
+  results: many(fields({ key: isActionKey, isShared: flag })),
+  blobs: many(isSha256),
   /** The contents of each are in the cache's `file`, or else `head` is the digest by which privacy knows them. */
   outputs: many(fields({ name: text, bytes: count, file: added(text), head: added(text) })),
   inputs: fields({ folders: many(text), files: many(text), args: added(many(text)) }),
@@ -77,3 +62,13 @@ export type HitSummary = Shaped<typeof isSummary>
 
 export const isReportedSummary = inJson(isSummary)
 export type ReportedSummary = Shaped<typeof isReportedSummary>
+
+/** The call that a launcher has repeated, as far as its report describes it. */
+export function reportedCall(
+  { hello: summarized, destinations }: Pick<ReportedSummary, 'hello' | 'destinations'>,
+  build: string | undefined,
+  began: Moment,
+): Call {
+  const hello = { ...summarized, fileView: '', env: [...(build ? [`HG_BUILD=${build}`] : []), ...destinations] }
+  return callOf(hello, began, new RecordingLauncher(hello))
+}

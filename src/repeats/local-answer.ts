@@ -20,17 +20,17 @@ import { type RecordedCommand, RecordingLauncher } from './recording-launcher.ts
 
 export type LocalAnswerComponents = ServingComponents &
   PlanningComponents & {
-    readonly records: Pick<CallRecords, 'resultFiles'>
-    readonly nodeState: Pick<NodeState, 'note'>
+    readonly records: CallRecords
+    readonly nodeState: NodeState
   }
 
 /** Stands for all that the node was started or configured with. */
 export const SETTINGS_STATE = 'settings'
 
 /** A plan, and what it has read. */
-export interface NotedPlan {
+export interface NotedPlan<Plan = Planned | Untouched> {
   readonly call: Call
-  readonly planned: Planned | Untouched
+  readonly planned: Plan
   readonly dependencies: Dependencies
 }
 
@@ -44,15 +44,21 @@ export interface LocalAnswer {
 }
 
 /** Plans a call that has ended, or that its launcher is about to repeat. Undefined if that takes a real launcher. */
-export async function planAgain(
+export function planAgain(components: LocalAnswerComponents, hello: LauncherHello): Promise<NotedPlan | undefined> {
+  return notedPlan(components, hello, (call) => components.toolFor(call).plan(call))
+}
+
+/** The same with any planner. Also undefined if that fails or has no plan. */
+export async function notedPlan<Plan>(
   components: LocalAnswerComponents,
   hello: LauncherHello,
-): Promise<NotedPlan | undefined> {
+  plan: (call: Call, dependencies: Dependencies) => Promise<Plan | undefined>,
+): Promise<NotedPlan<Plan> | undefined> {
   const launcher = new RecordingLauncher(hello)
   const call = callOf(hello, momentOf(components.clock), launcher)
   const dependencies = new Dependencies()
   components.nodeState.note(SETTINGS_STATE, dependencies)
-  const planned = await dependencies.during(() => components.toolFor(call).plan(call)).catch(() => undefined)
+  const planned = await dependencies.during(() => plan(call, dependencies)).catch(() => undefined)
   return planned === undefined || launcher.hasRefused ? undefined : { call, planned, dependencies }
 }
 

@@ -10,6 +10,7 @@ import {
   writeSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { disposable } from '../base/async/disposable.ts'
 import { ifThere } from '../base/files/if-there.ts'
 import { DIGESTS_NAME, RECORD_FORMAT, STATE_HEAD_BYTES, STATE_NAME } from '../base/launcher/record-constants.ts'
 import type { NodeState } from '../inputs/node-state.ts'
@@ -65,13 +66,10 @@ export function publishState(state: NodeState, init: PublishedStateInit): () => 
 export function leaveState(state: NodeState, builds: Uint8Array, init: PublishedStateInit): void {
   const path = join(init.socketFolder, STATE_NAME)
   const temporary = `${path}.${process.pid}`
-  try {
-    const slots = new Uint8Array(state.slots.buffer)
-    writeFileSync(temporary, Buffer.concat([headOf(0, init), slots, builds]), { mode: 0o600 })
-    linkSync(temporary, path) // Unlike renaming, this fails if another node has started meanwhile.
-  } finally {
-    rmSync(temporary, { force: true })
-  }
+  using _removed = disposable(() => rmSync(temporary, { force: true }))
+  const slots = new Uint8Array(state.slots.buffer)
+  writeFileSync(temporary, Buffer.concat([headOf(0, init), slots, builds]), { mode: 0o600 })
+  linkSync(temporary, path) // Unlike renaming, this fails if another node has started meanwhile.
 }
 
 function headOf(pid: number, { stateDirectory, fileView, checksRecords }: PublishedStateInit): Buffer {

@@ -1,26 +1,17 @@
 import type { TreeFile } from '../action/input-tree.ts'
 import { factsOf } from '../action/tree-files.ts'
-import { isSha256 } from '../base/data/digest.ts'
+import { unlessMalformed } from '../base/data/bytes.ts'
+import { isSha256, type Sha256Hex } from '../base/data/digest.ts'
 import { parseJson } from '../base/data/json.ts'
-import { added, count, fields, flag, inJson, list, number, type Shape, text } from '../base/data/shape.ts'
-import { ifThere } from '../base/files/if-there.ts'
-import { RECORD_MAX_BYTES } from '../base/launcher/record-constants.ts'
+import { added, count, fields, flag, inJson, number, text } from '../base/data/shape.ts'
+import type { CallRecords } from '../cache/call-records.ts'
 import type { ActionFacts } from '../cache/miss-reason.ts'
 import type { NotedFile } from '../inputs/dependencies.ts'
-import type { ToolchainId } from '../toolchain/toolchain.ts'
-import { detailsOf, pathsOf, type RecordVersion } from './record-format.ts'
+import { COMMAND_FACTS, detailsOf, many, pathsOf, type RecordVersion, versionsIn } from './record-format.ts'
 import { recordedFiles } from './recorded-paths.ts'
 
-const isDigest = (value: unknown): value is TreeFile['digest'] => text(value) && isSha256(value)
-const many = <T>(item: Shape<T>) => list(item, RECORD_MAX_BYTES)
 const isWholeFile = inJson(
-  fields({
-    path: text,
-    digest: isDigest,
-    bytes: count,
-    mtimeSeconds: number,
-    madeBy: added(isDigest),
-  }),
+  fields({ path: text, digest: isSha256, bytes: count, mtimeSeconds: number, madeBy: added(isSha256) }),
 )
 /** Most files are among the record's paths, and are named by their position there. Some have another real path. */
 const isRenamed = fields({ at: count, path: text })
@@ -29,16 +20,7 @@ const isDetails = inJson(
   fields({
     /** A digest of all that the launcher writes and prints. */
     answer: text,
-    facts: fields({
-      toolchain: (value): value is ToolchainId => text(value),
-      compiler: text,
-      cwd: text,
-      args: many(text),
-      env: many(text),
-      pathStates: added(text),
-      hasNoHeaders: added(flag),
-      usesTimestamp: added(flag),
-    }),
+    facts: fields({ ...COMMAND_FACTS, pathStates: added(text), hasNoHeaders: added(flag), usesTimestamp: added(flag) }),
     files: many((value) => count(value) || isWholeFile(value) || isRenamed(value)),
     links: many(fields({ path: text, target: text })),
     folders: many(text),
@@ -72,7 +54,7 @@ export function decodeDetails(
   version: RecordVersion,
 ): { readonly answer: string; readonly facts: ActionFacts } | undefined {
   const details = parseJson(detailsOf(version))
-  const recorded = ifThere(() => recordedFiles(pathsOf(version)))
+  const recorded = unlessMalformed(() => recordedFiles(pathsOf(version)))
   if (!isDetails(details) || recorded === undefined) return undefined
   const files = details.files.flatMap((each): TreeFile | [] => {
     if (isWholeFile(each)) return each
@@ -83,4 +65,10 @@ export function decodeDetails(
   })
   const { answer, facts, links, folders } = details
   return { answer, facts: { ...facts, tree: { files, links, folders } } }
+}
+
+/** The details of the version with this checksum, if the record still has it. */
+export function detailsOfVersion(records: Pick<CallRecords, 'read'>, name: Sha256Hex, crc: number) {
+  const version = versionsIn(name, records.read(name)).find((each) => each.crc === crc)
+  return version && decodeDetails(version)
 }

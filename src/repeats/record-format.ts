@@ -1,8 +1,10 @@
 import { crc32 } from 'node:zlib'
 import { asBuffer } from '../base/data/bytes.ts'
 import type { Sha256Hex } from '../base/data/digest.ts'
+import { list, type Shape, text } from '../base/data/shape.ts'
 import { RECORD_MAX_BYTES, RECORD_VERSIONS_MAX } from '../base/launcher/record-constants.ts'
 import { u32 } from '../protocols/launcher-fields.ts'
+import type { ToolchainId } from '../toolchain/toolchain.ts'
 
 // A call record is named by a digest of the call, which the launcher computes. It holds up to four versions, the latest first.
 // Each has the lengths of its body and its details, a CRC-32 of the record's name and the body, and then those two.
@@ -18,18 +20,19 @@ export interface RecordVersion {
   readonly details: Buffer
 }
 
+/** A list in the JSON of a record. */
+export const many = <T>(item: Shape<T>) => list(item, RECORD_MAX_BYTES)
+export const isToolchain = (value: unknown): value is ToolchainId => text(value)
+/** The fields of `ActionFacts` that describe a command. */
+export const COMMAND_FACTS = { toolchain: isToolchain, compiler: text, cwd: text, args: many(text), env: many(text) }
+
 const HEAD_BYTES = 12
 const IDENTITY_BYTES = 32
 const PATHS_BLOCK = 2
 
 /** Undefined if it is too large. */
-export function newVersion(
-  name: Sha256Hex,
-  body: Buffer,
-  identity: Buffer,
-  details: string,
-): RecordVersion | undefined {
-  const version = { crc: crc32(body, crc32(name)), body, details: Buffer.concat([identity, Buffer.from(details)]) }
+export function newVersion(name: Sha256Hex, body: Buffer, id: Buffer, details: string): RecordVersion | undefined {
+  const version = { crc: crc32(body, crc32(name)), body, details: Buffer.concat([id, Buffer.from(details)]) }
   return Math.max(body.length, version.details.length) <= RECORD_MAX_BYTES ? version : undefined
 }
 

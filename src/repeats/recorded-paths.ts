@@ -1,5 +1,6 @@
 import assert from 'node:assert'
-import { SHA256_BYTES, type Sha256Hex } from '../base/data/digest.ts'
+import { hash } from 'node:crypto'
+import { SHA256_BYTES, type Sha256Hex, sha256 } from '../base/data/digest.ts'
 import { lowerHalf, upperHalf } from '../base/files/inodes.ts'
 import { isLargeSettled, isSettled } from '../base/files/settled.ts'
 import type { FileStat } from '../base/files/sync-files.ts'
@@ -12,6 +13,7 @@ import type {
   NotedReads,
   Observation,
 } from '../inputs/dependencies.ts'
+import type { ToolchainId } from '../toolchain/toolchain.ts'
 import type { RecordWriter } from './record-writer.ts'
 
 // The paths of a call record are a sequence of checks, which src/launcher/records/recorded-paths.c carries out. A name is
@@ -198,4 +200,28 @@ export function recordedFiles(checks: Buffer): readonly RecordedFile[] {
     }
   }
   return files
+}
+
+/** What lets a record outlast a change of device numbers, as in a new container or after some reboots. */
+export interface RecordedDevices {
+  /** A digest of the compiler's identity, and of where its driver has looked. */
+  readonly installation: string
+  /** One for each device that the plan has read from. Mirrored in src/launcher/records/recorded-paths.c. */
+  readonly marks: readonly Buffer[]
+}
+
+/** For a plan whose stamps all prove something. Undefined if even its sources are known only by their stamps. */
+export function recordedDevices(
+  toolchain: ToolchainId,
+  { files, folders, observations, harmlessEnvironment, readsTimes }: Dependencies,
+): RecordedDevices | undefined {
+  if (readsTimes) return undefined
+  const installation = sha256([toolchain, ...new Set(harmlessEnvironment.queries)].join('\0'))
+  const devices = new Set<number>()
+  for (const { stat } of files) if (stat !== undefined) devices.add(stat.dev)
+  for (const { state } of folders) if (typeof state === 'object' && state.period === undefined) devices.add(state.dev)
+  for (const each of observations) if (each.kind === 'stat') devices.add(each.stat.dev)
+  const markOf = (device: number) =>
+    hash('sha256', Buffer.concat([Buffer.from(installation), Buffer.from(Float64Array.of(device).buffer)]), 'buffer')
+  return { installation, marks: Array.from(devices, markOf) }
 }

@@ -1,11 +1,6 @@
 import type { Planned } from '../contract/tool.ts'
 import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
-import {
-  JOBSERVER_IS_CLOSED,
-  STDERR_IS_TERMINAL,
-  STDOUT_IS_TERMINAL,
-  STREAMS_ARE_SEPARATE,
-} from '../protocols/launcher-messages.ts'
+import { CALL_FLAGS } from '../protocols/launcher-messages.ts'
 import type { LocalAnswer, NotedPlan } from './local-answer.ts'
 
 /** Whether an answer could differ in a pipe or at another terminal. */
@@ -16,36 +11,18 @@ export function dependsOnTerminal(planned: Planned, { commands }: LocalAnswer): 
 
 /** Two bytes: the flags of the hello on which an answer depends, and those of them that are set. */
 export function recordedStreams(
-  { call: { hello }, planned, dependencies }: NotedPlan & { readonly planned: Planned },
+  { call: { hello }, planned, dependencies }: NotedPlan<Planned>,
   answer: LocalAnswer,
 ): Uint8Array {
   const allCount = planned.terminalAffectsOnlyMessages !== true
-  const printsOn = (stream: string) => answer.commands.some((each) => each.type === 'print' && each.stream === stream)
-  return encoded([
-    { bit: STDERR_IS_TERMINAL, isSet: hello.stderrIsTerminal, counts: dependsOnTerminal(planned, answer) },
-    { bit: STDOUT_IS_TERMINAL, isSet: hello.stdoutIsTerminal, counts: allCount },
-    { bit: STREAMS_ARE_SEPARATE, isSet: hello.streamsAreSeparate, counts: allCount || printsOn('stdout') },
-    jobserverFlag(hello, dependencies),
-  ])
+  const printsOnStdout = answer.commands.some((each) => each.type === 'print' && each.stream === 'stdout')
+  const stderrIsTerminal = dependsOnTerminal(planned, answer)
+  const streamsAreSeparate = allCount || printsOnStdout
+  return streamsOf(hello, dependencies, { stderrIsTerminal, stdoutIsTerminal: allCount, streamsAreSeparate })
 }
 
-/** The same for an option set, whose hits print nothing. */
-export function streamsOfSet(hello: LauncherHello, dependencies: NotedPlan['dependencies']): Uint8Array {
-  return encoded([jobserverFlag(hello, dependencies)])
-}
-
-interface Flag {
-  readonly bit: number
-  readonly isSet: boolean | undefined
-  readonly counts: boolean
-}
-
-function jobserverFlag(hello: LauncherHello, { variables }: NotedPlan['dependencies']): Flag {
-  return { bit: JOBSERVER_IS_CLOSED, isSet: hello.jobserverIsClosed, counts: variables.has('MAKEFLAGS') }
-}
-
-function encoded(flags: readonly Flag[]): Uint8Array {
-  const counted = flags.filter(({ counts }) => counts)
-  const bitsOf = (some: readonly Flag[]) => some.reduce((bits, { bit }) => bits | bit, 0)
-  return Uint8Array.of(bitsOf(counted), bitsOf(counted.filter(({ isSet }) => isSet)))
+/** The same for given flags. An option set has none, because its hits print nothing. */
+export function streamsOf(hello: LauncherHello, { variables }: NotedPlan['dependencies'], flags = {}): Uint8Array {
+  const counted = CALL_FLAGS.byteOf({ ...flags, jobserverIsClosed: variables.has('MAKEFLAGS') })
+  return Uint8Array.of(counted, counted & CALL_FLAGS.byteOf(hello))
 }

@@ -9,17 +9,14 @@ import type { Sha256Hex } from '../base/data/digest.ts'
 import { messageOf } from '../base/errors.ts'
 import { FINE_GRANULE_MS, TIMESTAMP_GRANULE_MS } from '../base/files/settled.ts'
 import type { RecordFailure } from '../base/launcher/record-constants.ts'
-import type { CallRecords } from '../cache/call-records.ts'
 import type { CompileCache } from '../cache/compile-cache.ts'
 import type { ActionKey } from '../cache/digest.ts'
 import type { QuietTimes } from '../cache/store/quiet-times.ts'
 import { type Call, hasOtherView } from '../execution/calls/call.ts'
 import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
 import { LookupThrottle } from '../execution/serving/lookup-throttle.ts'
-import type { NodeState } from '../inputs/node-state.ts'
 import { CallEnvironments } from './call-environments.ts'
 import { missName, type NotedPlan, planAgain } from './local-answer.ts'
-import type { ImportedParts } from './packs/imported-parts.ts'
 import { type OpenSetComponents, openSet } from './packs/open-set.ts'
 import { type OptionSet, optionSetOf } from './packs/option-set.ts'
 import { SetRecords } from './packs/set-records.ts'
@@ -34,9 +31,6 @@ import { type RecordOutcome, writeRecord } from './write-record.ts'
 // If that fails too, the log names the obstacle.
 
 export type RecorderComponents = Omit<OpenSetComponents, 'writer' | 'environments' | 'sets'> & {
-  readonly imported: Pick<ImportedParts, 'compare' | 'fetchPack' | 'hasFetched'>
-  readonly nodeState: Pick<NodeState, 'add'>
-  readonly records: Pick<CallRecords, 'hasImports'>
   readonly quiet: Pick<QuietTimes, 'wait'>
   readonly cache: Pick<CompileCache, 'flush'>
 }

@@ -37,28 +37,13 @@ export class RecordingLauncher implements LauncherConnection {
     return code === 0 || this.#refuse()
   }
 
-  async run(): Promise<never> {
-    return this.#refuse()
-  }
-
-  async sees(): Promise<never> {
-    return this.#refuse()
-  }
-
-  async become(): Promise<never> {
-    return this.#refuse()
-  }
-
-  commit(): never {
-    return this.#refuse()
-  }
-
-  temporary(): never {
-    return this.#refuse()
-  }
-
-  #refuse(): never {
+  readonly #refuse = (): never => {
     this.hasRefused = true
     throw new Error('a call record cannot hold this command')
   }
+  readonly commit = this.#refuse
+  readonly temporary = this.#refuse
+  readonly run = async (): Promise<never> => this.#refuse()
+  readonly sees = this.run
+  readonly become = this.run
 }

@@ -6,7 +6,6 @@ import { LAUNCHERS_MAX } from '../base/limits/limits.ts'
 import type { CallRecords } from '../cache/call-records.ts'
 import { FROM_STORAGE } from '../cache/compile-cache.ts'
 import type { ActionKey } from '../cache/digest.ts'
-import type { ActionFacts } from '../cache/miss-reason.ts'
 import type { PreviousActions } from '../cache/previous-actions.ts'
 import type { Writing } from '../contract/action.ts'
 import type { Call } from '../execution/calls/call.ts'
@@ -16,13 +15,11 @@ import { RepeatedBatch } from '../execution/privacy/privacy.ts'
 import type { Speculator } from '../look-ahead/speculation/speculator.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import type { LoadInterest } from '../scheduler/peers/load-interest.ts'
-import { isReportedSummary, type ReportedSummary } from './hit-summary.ts'
+import { isReportedSummary, reportedCall } from './hit-summary.ts'
 import type { ImportedParts } from './packs/imported-parts.ts'
 import type { Packs } from './packs/packs.ts'
 import { type PartHit, PartReports } from './packs/part-summary.ts'
-import { decodeDetails } from './record-details.ts'
-import { versionsIn } from './record-format.ts'
-import { reportedCall } from './reported-call.ts'
+import { detailsOfVersion } from './record-details.ts'
 
 export interface RepeatedHitsComponents
   extends Pick<
@@ -57,13 +54,11 @@ interface Batch {
 }
 
 /** A hit whose launcher is putting the outputs in place. */
-interface Begun {
+interface Begun extends PartHit {
   readonly name: Sha256Hex
   readonly call: Call
-  readonly summary: ReportedSummary
   /** Undefined if it is private. */
   readonly destinations: Destinations | undefined
-  readonly facts: () => ActionFacts | undefined
   readonly writing: Writing
 }
 
@@ -121,19 +116,16 @@ export class RepeatedHits {
     }))
     const headers = () => facts()?.tree.files.map(({ path }) => path)
     const allowed = privacy.noteRepeated(call, { ...summary.inputs, headers }, outputs, batch.privacy)
-    const writing = pendingOutputs.begin(
-      call.hello.cwd,
-      outputs.map((output) => output.name),
-    )
+    const names = outputs.map((output) => output.name)
+    const writing = pendingOutputs.begin(call.hello.cwd, names)
     const destinations = typeof allowed === 'string' ? undefined : allowed
     this.#begun.set(id, { name, call, summary, destinations, facts, writing })
   }
 
   #hitOfRecord(name: Sha256Hex, crc: number, [json = '']: readonly string[]): PartHit | undefined {
     const summary = parseJson(json)
-    return isReportedSummary(summary)
-      ? { summary, facts: factsOfVersion(this.#components.records, name, crc) }
-      : undefined
+    if (!isReportedSummary(summary)) return undefined
+    return { summary, facts: factsOfVersion(this.#components.records, name, crc) }
   }
 
   #end(id: string, totalMs: number): void {
@@ -210,8 +202,5 @@ export class RepeatedHits {
 
 /** Thousands of these are kept, so it is made where it can capture nothing else. */
 function factsOfVersion(records: Pick<CallRecords, 'read'>, name: Sha256Hex, crc: number): Begun['facts'] {
-  return () => {
-    const version = versionsIn(name, records.read(name)).find((each) => each.crc === crc)
-    return version && decodeDetails(version)?.facts
-  }
+  return () => detailsOfVersion(records, name, crc)?.facts
 }

@@ -42,13 +42,8 @@ export class Reports {
     this.#listener = listener
     const fd = ifThere(() => openSync(this.#path, 'r+'))
     if (fd !== undefined) {
-      const offset = Number(
-        this.#chunk.toString(
-          'latin1',
-          0,
-          ifThere(() => readSync(fd, this.#chunk, 0, OFFSET_DIGITS, 0)),
-        ),
-      )
+      const length = ifThere(() => readSync(fd, this.#chunk, 0, OFFSET_DIGITS, 0))
+      const offset = Number(this.#chunk.toString('latin1', 0, length))
       this.#current = { fd, offset: Number.isSafeInteger(offset) && offset > 0 ? offset : 0 }
     }
     this.#replace()

@@ -1,14 +1,11 @@
 import { hash } from 'node:crypto'
 import type { Sha256Hex } from '../base/data/digest.ts'
-import type { CallRecords } from '../cache/call-records.ts'
-import type { BlobStore } from '../cache/store/blob-store.ts'
 import type { Planned } from '../contract/tool.ts'
-import { type Call, isTypedByUser } from '../execution/calls/call.ts'
+import type { Call } from '../execution/calls/call.ts'
 import { sparedMs } from '../execution/planning/spared-time.ts'
 import type { Dependencies } from '../inputs/dependencies.ts'
-import type { NodeState } from '../inputs/node-state.ts'
 import type { CallEnvironments } from './call-environments.ts'
-import { type HitSummary, summarizedHello } from './hit-summary.ts'
+import { type HitSummary, summarizedCall } from './hit-summary.ts'
 import { type LocalAnswerComponents, localAnswer, type NotedPlan, SETTINGS_STATE, usedResults } from './local-answer.ts'
 import { optionSetOf } from './packs/option-set.ts'
 import type { PackExchange } from './packs/pack-exchange.ts'
@@ -16,19 +13,12 @@ import { type WritePartComponents, writePart } from './packs/write-part.ts'
 import { recordCommands } from './record-commands.ts'
 import { encodeDetails } from './record-details.ts'
 import { newVersion, versionsIn, withVersion } from './record-format.ts'
-import type { RecordWriter } from './record-writer.ts'
-import { recordedDevices } from './recorded-devices.ts'
-import { pathsObstacle, writePaths } from './recorded-paths.ts'
+import { pathsObstacle, recordedDevices, writePaths } from './recorded-paths.ts'
 import { dependsOnTerminal, recordedStreams } from './recorded-streams.ts'
 
 export type WriteRecordComponents = LocalAnswerComponents &
   WritePartComponents & {
-    readonly records: Pick<CallRecords, 'read' | 'replace'>
-    /** One buffer serves all records, because each new one of this size costs page faults. */
-    readonly writer: RecordWriter
     readonly environments: Pick<CallEnvironments, 'of'>
-    readonly blobs: Pick<BlobStore, 'checkable' | 'write'>
-    readonly nodeState: Pick<NodeState, 'mark' | 'isAsNoted'>
     readonly version: string
     readonly exchange: Pick<PackExchange, 'notePart'>
   }
@@ -90,14 +80,10 @@ export async function writeRecord(
   if (commands === undefined) return { obstacle: 'the cache has no room' }
   const unfit = outcomeIfUnfit(components, call, dependencies)
   if (unfit !== undefined) return unfit
+  const { subject, isCompile, isLink } = planned
   const summary: HitSummary = {
     ...summaryOfPlan(call, planned),
-    job: {
-      subject: planned.subject,
-      compile: planned.isCompile,
-      ...(planned.isLink && { link: true }),
-      place: answer.place,
-    },
+    job: { subject, compile: isCompile, ...(isLink && { link: true }), place: answer.place },
     costMs,
     key: identity.key,
     results: usedResults(dependencies),
@@ -140,21 +126,12 @@ export function outcomeIfUnfit(
 function summaryOfPlan(call: Call, { action, invocation, ahead, rememberedEnv }: Planned) {
   const { step, description } = action.identity ?? {}
   const { source = '', output = '' } = invocation ?? {}
+  const digest = description?.tree.files[0]?.digest
+  const compatible = ahead?.allowsAlternatives === true
   return {
-    hello: summarizedHello(call.hello),
-    isTyped: isTypedByUser({ ...call, options: { ...call.options, build: undefined } }),
+    ...summarizedCall(call),
     toolchains: [action.command, ...(action.alternatives ?? [])].map(({ toolchain }) => toolchain),
-    step: step && {
-      cwd: step.cwd,
-      source: step.source,
-      output: step.output,
-      digest: description?.tree.files[0]?.digest,
-    },
-    pastCompile: invocation && {
-      source,
-      output,
-      env: rememberedEnv?.(),
-      compatible: ahead?.allowsAlternatives === true,
-    },
+    step: step && { cwd: step.cwd, source: step.source, output: step.output, digest },
+    pastCompile: invocation && { source, output, env: rememberedEnv?.(), compatible },
   }
 }

@@ -1,3 +1,4 @@
+import { disposable } from '../../base/async/disposable.ts'
 import { checksums } from '../../base/data/checksums.ts'
 import { type Content, isInStore } from '../../base/data/content.ts'
 import { HybridgridError } from '../../base/errors.ts'
@@ -32,35 +33,26 @@ export async function openEntry(
   { blobs }: Pick<LocalStore, 'blobs'>,
   result: ActionResult,
 ): Promise<CacheEntry | undefined> {
-  const release = blobs.hold(result.outputs.map(({ digest }) => digest))
-  try {
-    const read = await Promise.all(result.outputs.map(({ digest }) => blobs.read(digest)))
-    const contents = read.flatMap((bytes) => bytes ?? [])
-    return contents.length < read.length ? undefined : { result, contents }
-  } finally {
-    release()
-  }
+  using _held = disposable(blobs.hold(result.outputs.map(({ digest }) => digest)))
+  const read = await Promise.all(result.outputs.map(({ digest }) => blobs.read(digest)))
+  const contents = read.flatMap((bytes) => bytes ?? [])
+  return contents.length < read.length ? undefined : { result, contents }
 }
 
 /** Stores an entry whose contents are already verified. Resolves to whether the key now has a result. */
 export async function storeEntry(
   { results, blobs }: LocalStore,
   key: ActionKey,
-  cacheEntry: CacheEntry<Content>,
+  { result, contents }: CacheEntry<Content>,
 ): Promise<boolean> {
-  const { result, contents } = cacheEntry
-  const release = blobs.hold(result.outputs.map(({ digest }) => digest))
-  try {
-    const writing = result.outputs.map(({ digest }, at) => {
-      const content = contents[at] ?? EMPTY
-      return isInStore(content) ? blobs.has(digest) : blobs.write(digest, content, 'recent')
-    })
-    const written = await Promise.all(writing)
-    if (written.includes(false)) return false // The disk is full.
-    return await results.store(key, result)
-  } finally {
-    release()
-  }
+  using _held = disposable(blobs.hold(result.outputs.map(({ digest }) => digest)))
+  const writing = result.outputs.map(({ digest }, at) => {
+    const content = contents[at] ?? EMPTY
+    return isInStore(content) ? blobs.has(digest) : blobs.write(digest, content, 'recent')
+  })
+  const written = await Promise.all(writing)
+  if (written.includes(false)) return false // The disk is full.
+  return await results.store(key, result)
 }
 
 /** Whether a result may be sent to other nodes. */

@@ -11,11 +11,9 @@ export type Claimed =
   /** The claimant has too many claims. It should compile anyway, but no one will wait for it. */
   | { readonly kind: 'full' }
 
-interface Claim {
+interface Claim extends PromiseWithResolvers<void> {
   readonly claimant: PeerId
   readonly expiresAt: number
-  readonly ended: Promise<void>
-  end(): void
 }
 
 /** Records which node is compiling each key, to avoid duplicate work. The key's first replica holds the record. */
@@ -34,15 +32,14 @@ export class Claims {
     const now = this.#clock.now()
     const other = this.#claims.get(key)
     if (other !== undefined && other.claimant !== claimant && now < other.expiresAt) {
-      return { kind: 'running', ended: other.ended }
+      return { kind: 'running', ended: other.promise }
     }
     this.settle(key)
     const keys = this.#keys.get(claimant) ?? new Set()
     if (keys.size >= CACHE_CLAIMS_PER_PEER_MAX) this.#forgetExpired(keys, now)
     if (keys.size >= CACHE_CLAIMS_PER_PEER_MAX) return { kind: 'full' }
     this.#keys.set(claimant, keys.add(key))
-    const { promise: ended, resolve: end } = Promise.withResolvers<void>()
-    this.#claims.set(key, { claimant, expiresAt: now + CACHE_CLAIM_MS, ended, end })
+    this.#claims.set(key, { claimant, expiresAt: now + CACHE_CLAIM_MS, ...Promise.withResolvers<void>() })
     return { kind: 'yours' }
   }
 
@@ -59,7 +56,7 @@ export class Claims {
     const keys = this.#keys.get(claim.claimant)
     keys?.delete(key)
     if (keys?.size === 0) this.#keys.delete(claim.claimant)
-    claim.end()
+    claim.resolve()
   }
 
   /** Releases all claims of a disconnected peer. */

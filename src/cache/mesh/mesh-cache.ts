@@ -36,7 +36,7 @@ export interface MeshCacheComponents {
   readonly log: Logger
   readonly self: PeerId
   readonly sessions: Pick<SessionPool, 'use'>
-  /** All members of the mesh, including this node. */
+  /** All trusted members of the mesh, including this node. */
   readonly members: () => readonly Member<PeerId>[]
   readonly localStore: LocalStore
   /** Claims on the keys that this node is a replica for. */
@@ -58,6 +58,9 @@ export type Found =
   | { readonly kind: 'here' }
   /** A miss. The caller compiles, then calls `end` or `share`. */
   | { readonly kind: 'miss' }
+
+type Accepts = (result: ActionResult) => boolean
+type Request = (session: MeshSession, signal: AbortSignal) => Promise<unknown>
 
 /** The client side of the distributed cache. Any failure of a peer quickly turns into a miss. */
 export class MeshCache {
@@ -83,12 +86,7 @@ export class MeshCache {
    * progress. `accepts` validates a result. The `spared` replica is skipped because the compile request does its
    * lookup. Rejects only with the reason of `signal`.
    */
-  find(
-    key: ActionKey,
-    accepts: (result: ActionResult) => boolean,
-    signal: AbortSignal,
-    spared?: PeerId,
-  ): Promise<Found> {
+  find(key: ActionKey, accepts: Accepts, signal: AbortSignal, spared?: PeerId): Promise<Found> {
     return this.#lookUpAndClaim(key, accepts, true, signal, spared)
   }
 
@@ -100,11 +98,7 @@ export class MeshCache {
   }
 
   /** Like `find`, but without claiming the key or waiting for other compiles. */
-  async look(
-    key: ActionKey,
-    accepts: (result: ActionResult) => boolean,
-    signal: AbortSignal,
-  ): Promise<Extract<Found, { kind: 'hit' }> | undefined> {
+  async look(key: ActionKey, accepts: Accepts, signal: AbortSignal): Promise<(Found & { kind: 'hit' }) | undefined> {
     const found = await this.#lookUpAndClaim(key, accepts, false, signal)
     return found.kind === 'hit' ? found : undefined
   }
@@ -116,13 +110,12 @@ export class MeshCache {
   greet(peer: PeerId): void {
     const { clock, self, members } = this.#components
     const others = members().filter(({ id }) => id !== self && id !== peer).length
-    const greet = () => this.#inBackground(peer, (session, signal) => sendEnd(session, NO_KEY, signal))
     const greetLater = async () => {
       await pause(clock, others * CACHE_GREET_AFTER_MS, this.#stopping.signal)
-      if (members().some(({ id }) => id === peer)) greet()
+      if (members().some(({ id }) => id === peer)) this.#endAt(peer, NO_KEY)
     }
     if (others > CACHE_GREET_OTHERS_MAX) return
-    if (others === 0) greet()
+    if (others === 0) this.#endAt(peer, NO_KEY)
     else this.#background.track(greetLater())
   }
 
@@ -179,7 +172,7 @@ export class MeshCache {
 
   async #lookUpAndClaim(
     key: ActionKey,
-    accepts: (result: ActionResult) => boolean,
+    accepts: Accepts,
     mayClaim: boolean,
     signal: AbortSignal,
     spared?: PeerId,
@@ -212,26 +205,17 @@ export class MeshCache {
     return { kind: 'miss' }
   }
 
-  #replicas(key: ActionKey): readonly PeerId[] {
-    return replicas(key, this.#components.members(), CACHE_REPLICAS)
-  }
-
   async #ask(
     replica: PeerId,
     { key, claim, waitsLonger }: { readonly key: ActionKey; readonly claim: boolean; readonly waitsLonger: boolean },
-    accepts: (result: ActionResult) => boolean,
+    accepts: Accepts,
     signal: AbortSignal,
   ): Promise<ReplicaAnswer | undefined> {
     if (this.#health.isBackingOff(replica)) return undefined
-    const { clock, signatures, rules, waitBudget, lookupGraceMs = 0 } = this.#components
+    const { clock, signatures, rules, waitBudget, memory, lookupGraceMs = 0 } = this.#components
     const lookup = this.#health.ask(replica)
-    const question = {
-      key,
-      claim,
-      memory: this.#components.memory,
-      onFirstReply: lookup.onFirstReply,
-      accepts: async (result: ActionResult) => accepts(result) && (await isSigned(signatures, key, result)),
-    }
+    const isValid = async (result: ActionResult) => accepts(result) && (await isSigned(signatures, key, result))
+    const question = { key, claim, memory, onFirstReply: lookup.onFirstReply, accepts: isValid }
     const patience = new ResettableTimeout(clock, signal)
     patience.allow(lookup.budgetMs + (waitsLonger ? waitBudget.allowedMs() : 0) + lookupGraceMs)
     // Assume that the claim was recorded: the replica may get the request even if its reply is lost.
@@ -288,8 +272,8 @@ export class MeshCache {
   }
 
   async #share(key: ActionKey, from: PeerId | undefined, signal: AbortSignal): Promise<void> {
-    const { self, localStore } = this.#components
-    const targets = this.#replicas(key).filter(
+    const { self, members, localStore } = this.#components
+    const targets = replicas(key, members(), CACHE_REPLICAS).filter(
       (replica) => replica !== self && replica !== from && !this.#health.distrusted(replica),
     )
     const found = targets.length > 0 ? localStore.results.find(key) : undefined
@@ -305,11 +289,7 @@ export class MeshCache {
     const { self, members } = this.#components
     const worker = members().find(({ id }) => id !== self && id === result.origin?.id)?.id
     if (worker === undefined || result.producer !== self || !isRelayed(totalBytes(result))) return false
-    const stored = await this.#store(
-      worker,
-      (session, until) => askToRelay(session, { key, result, to }, until),
-      signal,
-    )
+    const stored = await this.#send(worker, (session, until) => askToRelay(session, { key, result, to }, until), signal)
     if (stored) for (const replica of to) this.#unmark(key, replica)
     return stored
   }
@@ -319,7 +299,7 @@ export class MeshCache {
     const offer = new Offer(cacheEntry)
     let isEverywhere = true
     for (const replica of to) {
-      if (await this.#store(replica, (session, until) => offerTo(session, key, offer, until), signal))
+      if (await this.#send(replica, (session, until) => offerTo(session, key, offer, until), signal))
         this.#unmark(key, replica)
       else isEverywhere = false
     }
@@ -327,11 +307,8 @@ export class MeshCache {
     return isEverywhere
   }
 
-  async #store(
-    peer: PeerId,
-    work: (session: MeshSession, signal: AbortSignal) => Promise<boolean>,
-    signal: AbortSignal,
-  ): Promise<boolean> {
+  /** Like `#call`, with a deadline. Resolves to whether `work` has resolved to true. */
+  async #send(peer: PeerId, work: Request, signal: AbortSignal): Promise<boolean> {
     const stored = await withDeadline(this.#components.clock, CACHE_STORE_MS, signal, (deadline) =>
       this.#call(peer, (session) => work(session, deadline), deadline),
     ).catch(() => false) // Timed out, or this node is stopping.
@@ -343,18 +320,16 @@ export class MeshCache {
     const { self, claims } = this.#components
     for (const replica of this.#claimedAt.get(key) ?? []) {
       if (replica === self) claims.end(key, self)
-      else this.#inBackground(replica, (session, signal) => sendEnd(session, key, signal))
+      else this.#endAt(replica, key)
     }
     this.#claimedAt.delete(key)
   }
 
-  /** Makes one request to a replica without waiting for it. */
-  #inBackground(replica: PeerId, work: (session: MeshSession, signal: AbortSignal) => Promise<void>): void {
-    if (this.#stopping.signal.aborted) return
-    const calling = withDeadline(this.#components.clock, CACHE_STORE_MS, this.#stopping.signal, (signal) =>
-      this.#call(replica, (session) => work(session, signal), signal),
-    )
-    this.#background.track(calling.catch(() => undefined)) // Timed out, or this node is stopping.
+  /** Releases a claim at one replica, without waiting for that. */
+  #endAt(replica: PeerId, key: ActionKey): void {
+    const { signal } = this.#stopping
+    if (!signal.aborted)
+      this.#background.track(this.#send(replica, (session, until) => sendEnd(session, key, until), signal))
   }
 
   #mark(key: ActionKey, replica: PeerId): void {

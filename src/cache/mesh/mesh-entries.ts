@@ -1,3 +1,4 @@
+import { disposable } from '../../base/async/disposable.ts'
 import { Slots } from '../../base/async/slots.ts'
 import { ENTRY_ASKS_AT_ONCE_MAX } from '../../base/limits/limits.ts'
 import type { ActionKey } from '../digest.ts'
@@ -55,15 +56,11 @@ export class MeshEntries implements GatewayStore {
     const { signal } = this.#stopping
     try {
       // An entry stays in memory until it is stored, so concurrent fetches are limited.
-      const slot = await this.#slots.acquire(signal)
-      try {
-        const found = await mesh.look(key, (result) => isOf(name, result), signal)
-        if (found === undefined || !(await storeEntry(localStore, key, found.cacheEntry))) return false
-        mesh.share(key, found.from)
-        return true
-      } finally {
-        slot.release()
-      }
+      using _slot = disposable((await this.#slots.acquire(signal)).release)
+      const found = await mesh.look(key, (result) => isOf(name, result), signal)
+      if (found === undefined || !(await storeEntry(localStore, key, found.cacheEntry))) return false
+      mesh.share(key, found.from)
+      return true
     } catch (error) {
       if (signal.aborted) return false
       throw error

@@ -1,30 +1,29 @@
 import { withDeadline } from '../../base/async/deadline.ts'
-import type { Clock } from '../../base/clock.ts'
-import { SHA256_BYTES, type Sha256Hex, sha256 } from '../../base/data/digest.ts'
-import { messageOf } from '../../base/errors.ts'
+import { isSha256, SHA256_BYTES, type Sha256Hex, sha256 } from '../../base/data/digest.ts'
 import { CACHE_REPLICAS } from '../../base/limits/cache-limits.ts'
-import type { Logger } from '../../base/log.ts'
-import type { Mesh, MeshSession, PeerId } from '../../protocols/mesh.ts'
-import type { SessionPool } from '../../protocols/session-pool.ts'
+import type { MeshSession, PeerId } from '../../protocols/mesh.ts'
 import type { CallRecords } from '../call-records.ts'
 import { encodePackEntry, isPackName, type PackSigner, type SignedPack, verifyPackEntry } from '../pack-entry.ts'
-import { decodePortableEntry, type EntryChecks } from '../portable-entry.ts'
-import { entriesIn, listOf, receiveList, sendList } from './entry-lists.ts'
-import { type Member, replicas } from './rendezvous.ts'
+import { decodePortableEntry } from '../portable-entry.ts'
+import {
+  EXCHANGE_MAX_MS,
+  entriesIn,
+  type ListComponents,
+  listOf,
+  receiveList,
+  requestList,
+  sendList,
+  serveMembers,
+} from './entry-lists.ts'
+import { replicas } from './rendezvous.ts'
 
 // A request is a frame with the 32 bytes of a pack's name, and then a list of entries. The reply is a list too. An empty list
 // asks for the packs with that name. A list with the sender's own pack asks the peer to keep that, and gets an empty reply.
 
 export const PACK_PROTOCOL = '/hybridgrid/pack/1.0.0'
 
-export type MeshPacksComponents = EntryChecks &
+export type MeshPacksComponents = ListComponents &
   PackSigner & {
-    readonly clock: Clock
-    readonly log: Logger
-    readonly mesh: Pick<Mesh, 'handle' | 'self'>
-    readonly sessions: Pick<SessionPool, 'use'>
-    /** All trusted members of the mesh, including this node. */
-    readonly members: () => readonly Member<PeerId>[]
     readonly records: Pick<CallRecords, 'read' | 'replace'>
     /** The parts that this node has made itself. */
     readonly own: (name: Sha256Hex) => Uint8Array | undefined
@@ -32,7 +31,6 @@ export type MeshPacksComponents = EntryChecks &
 
 /** A replica keeps the latest pack of this many signers. A reply may also have its own. */
 const HELD_MAX = 3
-const EXCHANGE_MAX_MS = 10_000
 /** After the first pack, a slow peer must not hold up the build. */
 const STRAGGLERS_MS = 20
 
@@ -42,17 +40,15 @@ export class MeshPacks {
 
   constructor(components: MeshPacksComponents) {
     this.#components = components
-    components.mesh.handle(PACK_PROTOCOL, (session) => this.#serve(session))
+    serveMembers(components, { protocol: PACK_PROTOCOL, requestMaxBytes: SHA256_BYTES }, this.#serve.bind(this))
   }
 
   /** Asks the pack's replicas, and a node that may have built its directory. Never rejects. */
   async fetch(name: Sha256Hex, likely: string | undefined, signal: AbortSignal): Promise<readonly SignedPack[]> {
     const { clock, mesh, members } = this.#components
     const all = members()
-    const asked = new Set([
-      ...replicas(name, all, CACHE_REPLICAS + 1),
-      ...all.flatMap(({ id }) => (id === likely ? id : [])),
-    ])
+    const builders = all.flatMap(({ id }) => (id === likely ? id : []))
+    const asked = new Set([...replicas(name, all, CACHE_REPLICAS + 1), ...builders])
     const bySigner = new Map<string, SignedPack>()
     const firstFound = Promise.withResolvers<void>()
     const ask = async (peer: PeerId) => {
@@ -92,36 +88,24 @@ export class MeshPacks {
     return entriesIn(this.#components.records.read(heldName(name)) ?? new Uint8Array(), HELD_MAX)
   }
 
-  async #request(peer: PeerId, name: Sha256Hex, entries: readonly Uint8Array[], stopping: AbortSignal) {
-    const { clock, log, sessions } = this.#components
+  #request(peer: PeerId, name: Sha256Hex, entries: readonly Uint8Array[], stopping: AbortSignal) {
     const exchange = async (session: MeshSession, signal: AbortSignal) => {
       await session.write(Buffer.from(name, 'hex'), signal)
       await sendList(session, entries, signal)
       return receiveList(session, HELD_MAX + 1, signal)
     }
-    try {
-      return await withDeadline(clock, EXCHANGE_MAX_MS, stopping, (signal) =>
-        sessions.use(peer, PACK_PROTOCOL, (session) => exchange(session, signal), signal),
-      )
-    } catch (error) {
-      log.debug('packs were not exchanged', { peer, why: messageOf(error) })
-      return []
-    }
+    const request = { peer, protocol: PACK_PROTOCOL, failure: 'packs were not exchanged' }
+    return requestList(this.#components, request, exchange, stopping)
   }
 
-  async #serve(session: MeshSession): Promise<void> {
-    const { clock, members } = this.#components
-    for (let request = await session.read(SHA256_BYTES); request; request = await session.read(SHA256_BYTES)) {
-      const name = Buffer.from(request).toString('hex') as Sha256Hex
-      if (request.length !== SHA256_BYTES || !isPackName(name)) throw new Error('the peer named no pack')
-      if (!members().some(({ id }) => id === session.peer)) throw new Error('the peer is not a member')
-      await withDeadline(clock, EXCHANGE_MAX_MS, session.closed, async (signal) => {
-        const [offered] = await receiveList(session, 1, signal)
-        if (offered !== undefined) await this.#hold(name, offered, session.peer)
-        await sendList(session, offered ? [] : [...(await this.#ownEntries(name)), ...this.#held(name)], signal)
-      })
-    }
-    await session.close()
+  async #serve(session: MeshSession, request: Uint8Array): Promise<void> {
+    const name = request.toHex()
+    if (!isSha256(name) || !isPackName(name)) throw new Error('the peer named no pack')
+    await withDeadline(this.#components.clock, EXCHANGE_MAX_MS, session.closed, async (signal) => {
+      const [offered] = await receiveList(session, 1, signal)
+      if (offered !== undefined) await this.#hold(name, offered, session.peer)
+      await sendList(session, offered ? [] : [...(await this.#ownEntries(name)), ...this.#held(name)], signal)
+    })
   }
 
   /** Whoever fetches the entry verifies it. */

@@ -17,14 +17,11 @@ import type { ActionKey } from '../digest.ts'
 import type { ResultMemory } from '../result-memory.ts'
 import { type CacheEntry, packOutputs, receiveOutputs, totalBytes } from './cache-entry.ts'
 
-export type ReplicaFailure =
-  /** The reply violates the protocol. */
-  | { readonly code: 'HOME_MALFORMED' }
-  /** The result has an invalid signature or does not match the request. */
-  | { readonly code: 'HOME_UNTRUE' }
-
-/** A replica sent an invalid reply. */
-export class ReplicaError extends HybridgridError<ReplicaFailure> {}
+/**
+ * A replica sent an invalid reply. `HOME_MALFORMED`: it violates the protocol. `HOME_UNTRUE`: the result has an invalid
+ * signature or does not match the request.
+ */
+export class ReplicaError extends HybridgridError<{ readonly code: 'HOME_MALFORMED' | 'HOME_UNTRUE' }> {}
 
 /** A replica's answer to a lookup. */
 export type ReplicaAnswer =
@@ -74,13 +71,11 @@ export async function askReplica(
 
 /** An entry to replicate. Its outputs are compressed at most once, and only if a replica wants them. */
 export class Offer {
-  readonly result: ActionResult
-  readonly #cacheEntry: CacheEntry
+  readonly cacheEntry: CacheEntry
   #packed: Promise<Uint8Array> | undefined
 
   constructor(cacheEntry: CacheEntry) {
-    this.result = cacheEntry.result
-    this.#cacheEntry = cacheEntry
+    this.cacheEntry = cacheEntry
   }
 
   get wasWanted(): boolean {
@@ -88,7 +83,7 @@ export class Offer {
   }
 
   packed(): Promise<Uint8Array> {
-    this.#packed ??= packOutputs(this.#cacheEntry)
+    this.#packed ??= packOutputs(this.cacheEntry)
     return this.#packed
   }
 }
@@ -100,7 +95,7 @@ export async function offerTo(
   offer: Offer,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const result = encodeActionResult(offer.result)
+  const result = encodeActionResult(offer.cacheEntry.result)
   if (result === undefined) return false
   const reply = await exchange(session, { ask: 'store', key, result }, signal)
   if (reply.status !== 'wanted') return isStored(reply)

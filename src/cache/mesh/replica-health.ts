@@ -27,19 +27,6 @@ interface ReplicaState {
   distrustedUntil: number
 }
 
-/** One lookup at a replica. */
-export interface ReplicaQuery {
-  /** The timeout for the first reply. */
-  readonly budgetMs: number
-  /** Reports that the first reply arrived. */
-  onFirstReply(): void
-  /** How long the first reply was awaited beyond `budgetMs`. */
-  lateMs(): number
-  failed(error: unknown): void
-  /** Reports that the lookup is over, whatever its outcome. */
-  end(): void
-}
-
 /** Tracks how replicas respond, so that a slow or faulty one delays only one lookup rather than all of them. */
 export class ReplicaHealth {
   readonly #clock: Pick<Clock, 'now'>
@@ -49,8 +36,8 @@ export class ReplicaHealth {
     this.#clock = clock
   }
 
-  /** Starts tracking a lookup. */
-  ask(replica: PeerId): ReplicaQuery {
+  /** Starts tracking a lookup. Its caller reports the first reply, a failure and, whatever the outcome, its end. */
+  ask(replica: PeerId) {
     const state = this.#replica(replica)
     const { asked, proven } = state
     const askedAt = this.#clock.now()
@@ -59,13 +46,15 @@ export class ReplicaHealth {
     let repliedAt: number | undefined
     state.asked += 1
     return {
+      /** The timeout for the first reply. */
       budgetMs,
+      /** How long the first reply was awaited beyond that. */
       lateMs: () => Math.max(0, (repliedAt ?? this.#clock.now()) - askedAt - budgetMs),
       onFirstReply: () => {
         repliedAt = this.#clock.now()
         state.proven = repliedAt - askedAt <= CACHE_FIND_MS
       },
-      failed: (error) => {
+      failed: (error: unknown) => {
         state.proven = false
         // A replica that was fast may only be busy briefly, which all concurrent lookups notice at once. Do not back
         // off yet.
@@ -97,13 +86,9 @@ export class ReplicaHealth {
   }
 
   #replica(replica: PeerId): ReplicaState {
-    const state = this.#replicas.get(replica)
-    if (state !== undefined) return state
-    if (this.#replicas.size >= PEERS_MAX) this.#replicas.clear() // Most of these peers are long gone.
+    if (this.#replicas.size >= PEERS_MAX && !this.#replicas.has(replica)) this.#replicas.clear() // Most are long gone.
     const never = Number.NEGATIVE_INFINITY
-    const fresh = { asked: 0, proven: false, backOffUntil: never, distrustedUntil: never }
-    this.#replicas.set(replica, fresh)
-    return fresh
+    return this.#replicas.getOrInsert(replica, { asked: 0, proven: false, backOffUntil: never, distrustedUntil: never })
   }
 }
 

@@ -1,11 +1,9 @@
 import { withDeadline } from '../../base/async/deadline.ts'
-import type { Clock } from '../../base/clock.ts'
+import { disposable } from '../../base/async/disposable.ts'
 import {
   CACHE_FRAME_MAX_BYTES,
   CACHE_REPLICAS_TOLERATED,
   CACHE_STORE_MS,
-  CACHE_STORES_PER_PEER_BYTES,
-  CACHE_STORES_WINDOW_MS,
   CACHE_TRANSFER_MAX_MS,
   CACHE_WAIT_MS,
 } from '../../base/limits/cache-limits.ts'
@@ -23,32 +21,16 @@ import type { ActionResult } from '../action-result.ts'
 import { decodeActionResult, encodeActionResult } from '../action-result.ts'
 import type { ActionKey } from '../digest.ts'
 import { supersedes } from '../entry.ts'
-import type { ResultRules } from '../result-rules.ts'
-import { HeldBytes } from '../store/held-bytes.ts'
-import {
-  type LocalStore,
-  mayReplicate,
-  openEntry,
-  packOutputs,
-  receiveOutputs,
-  storeEntry,
-  totalBytes,
-} from './cache-entry.ts'
-import type { Claims } from './claims.ts'
-import type { MeshCache } from './mesh-cache.ts'
-import { type Member, replicas } from './rendezvous.ts'
+import { mayReplicate, openEntry, packOutputs, receiveOutputs, storeEntry, totalBytes } from './cache-entry.ts'
+import type { MeshCache, MeshCacheComponents } from './mesh-cache.ts'
+import { PeerQuotas } from './peer-quotas.ts'
+import { replicas } from './rendezvous.ts'
 import type { SentOutputs } from './sent-outputs.ts'
-import { isSigned, type Signatures } from './signatures.ts'
+import { isSigned } from './signatures.ts'
 
-export interface CacheReplicaComponents {
-  readonly clock: Clock
+export interface CacheReplicaComponents
+  extends Pick<MeshCacheComponents, 'clock' | 'localStore' | 'claims' | 'signatures' | 'rules' | 'members'> {
   readonly mesh: Pick<Mesh, 'self' | 'handle' | 'subscribe'>
-  readonly localStore: LocalStore
-  readonly claims: Claims
-  readonly signatures: Pick<Signatures, 'verify'>
-  readonly rules: Pick<ResultRules, 'admit'>
-  /** All members of the mesh, including this node. */
-  readonly members: () => readonly Member<PeerId>[]
   /** Lets this node, as a worker, send its clients' results to their replicas. */
   readonly relay?: { readonly sent: Pick<SentOutputs, 'take'>; readonly mesh: Pick<MeshCache, 'offer'> }
 }
@@ -62,25 +44,22 @@ export function serveCache(components: CacheReplicaComponents): void {
 
 class CacheReplica {
   readonly #components: CacheReplicaComponents
-  readonly #quota: StoreQuota
-  readonly #held = new HeldBytes()
+  readonly #quotas: PeerQuotas
 
   constructor(components: CacheReplicaComponents) {
     this.#components = components
-    this.#quota = new StoreQuota(components)
+    this.#quotas = new PeerQuotas(components)
   }
 
   async serve(session: MeshSession): Promise<void> {
-    for (;;) {
-      const frame = await session.read(CACHE_FRAME_MAX_BYTES)
-      if (frame === undefined) return session.close()
-      await this.#answer(session, decodeCacheRequest(frame))
-    }
+    const read = () => session.read(CACHE_FRAME_MAX_BYTES)
+    for (let frame = await read(); frame; frame = await read()) await this.#answer(session, decodeCacheRequest(frame))
+    await session.close()
   }
 
   drop(peer: PeerId): void {
     this.#components.claims.drop(peer)
-    this.#quota.drop(peer)
+    this.#quotas.drop(peer)
   }
 
   async #answer(session: MeshSession, request: CacheRequest): Promise<void> {
@@ -93,8 +72,7 @@ class CacheReplica {
     } else if (request.ask === 'find') {
       await within(CACHE_WAIT_MS + CACHE_TRANSFER_MAX_MS, (signal) => this.#find(session, key, request.claim, signal))
     } else if (request.ask === 'store') {
-      const result = decodeActionResult(request.result)
-      await within(CACHE_STORE_MS, (signal) => this.#store(session, key, result, signal))
+      await within(CACHE_STORE_MS, (signal) => this.#store(session, key, request.result, signal))
     } else if (request.ask === 'relay') {
       await within(CACHE_STORE_MS, async (signal) => {
         const isKept = await this.#relay(session.peer, request, signal)
@@ -107,13 +85,14 @@ class CacheReplica {
   }
 
   async #find(session: MeshSession, key: ActionKey, claim: boolean, signal: AbortSignal): Promise<void> {
-    const { claims, localStore } = this.#components
+    const { clock, claims, localStore } = this.#components
     if (await this.#sendEntry(session, key, signal)) return
     // There must be no await between the lookup and the claim, or a result arriving in between would be missed.
     const claimed = claim && localStore.results.find(key) === undefined ? claims.claim(key, session.peer) : NO_CLAIM
     if (claimed.kind === 'running') {
       await sendReply(session, { status: 'running' }, signal)
-      await this.#ended(claimed.ended, signal)
+      // No longer than the client will wait.
+      await withDeadline(clock, CACHE_WAIT_MS, signal, () => claimed.ended).catch(() => signal.throwIfAborted())
       if (await this.#sendEntry(session, key, signal)) return
     }
     await sendReply(session, { status: 'miss', claimed: claimed.kind === 'yours' }, signal)
@@ -123,58 +102,39 @@ class CacheReplica {
   async #sendEntry(session: MeshSession, key: ActionKey, signal: AbortSignal): Promise<boolean> {
     const { localStore } = this.#components
     const found = localStore.results.find(key)
-    const release = found && mayReplicate(found) ? this.#held.take(session.peer, totalBytes(found)) : undefined
+    const release = found && mayReplicate(found) ? this.#quotas.toHold(session.peer, totalBytes(found)) : undefined
     if (found === undefined || release === undefined) return false
-    try {
-      const cacheEntry = await openEntry(localStore, found)
-      const result = encodeActionResult(found)
-      if (cacheEntry === undefined || result === undefined) return false
-      const packed = await packOutputs(cacheEntry)
-      await sendReply(session, { status: 'hit', result, sentBytes: packed.length }, signal)
-      await sendBytes(session, packed, signal)
-      return true
-    } finally {
-      release()
-    }
+    using _held = disposable(release)
+    const cacheEntry = await openEntry(localStore, found)
+    const result = encodeActionResult(found)
+    if (cacheEntry === undefined || result === undefined) return false
+    const packed = await packOutputs(cacheEntry)
+    await sendReply(session, { status: 'hit', result, sentBytes: packed.length }, signal)
+    await sendBytes(session, packed, signal)
+    return true
   }
 
-  /** Waits for a claimed compile to end, but no longer than the client will wait. */
-  async #ended(ended: Promise<void>, signal: AbortSignal): Promise<void> {
-    await withDeadline(this.#components.clock, CACHE_WAIT_MS, signal, () => ended).catch(() => signal.throwIfAborted())
-  }
-
-  async #store(
-    session: MeshSession,
-    key: ActionKey,
-    result: ActionResult | undefined,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #store(session: MeshSession, key: ActionKey, encoded: Uint8Array, signal: AbortSignal): Promise<void> {
+    const result = decodeActionResult(encoded)
     const { claims, localStore } = this.#components
     const release = result && (await this.#admit(session.peer, key, result))
     if (result === undefined || release === undefined) return sendReply(session, { status: 'refused' }, signal)
-    try {
-      const existing = localStore.results.find(key)
-      if (existing === undefined || supersedes(key, result, existing)) {
-        await sendReply(session, { status: 'wanted' }, signal)
-        const header = await session.read(CACHE_FRAME_MAX_BYTES, signal)
-        if (header === undefined) throw new Error('the peer ended the session before sending the outputs')
-        const cacheEntry = await receiveOutputs(session, result, decodeOutputsHeader(header), signal)
-        if (!(await storeEntry(localStore, key, cacheEntry)))
-          return await sendReply(session, { status: 'refused' }, signal)
-      }
-      claims.settle(key)
-      await sendReply(session, { status: 'kept' }, signal)
-    } finally {
-      release()
+    using _held = disposable(release)
+    const existing = localStore.results.find(key)
+    if (existing === undefined || supersedes(key, result, existing)) {
+      await sendReply(session, { status: 'wanted' }, signal)
+      const header = await session.read(CACHE_FRAME_MAX_BYTES, signal)
+      if (header === undefined) throw new Error('the peer ended the session before sending the outputs')
+      const cacheEntry = await receiveOutputs(session, result, decodeOutputsHeader(header), signal)
+      if (!(await storeEntry(localStore, key, cacheEntry)))
+        return await sendReply(session, { status: 'refused' }, signal)
     }
+    claims.settle(key)
+    await sendReply(session, { status: 'kept' }, signal)
   }
 
   /** Sends only what this client got from here, and only to the members that it names. Each checks it like any offer. */
-  async #relay(
-    client: PeerId,
-    request: Extract<CacheRequest, { ask: 'relay' }>,
-    signal: AbortSignal,
-  ): Promise<boolean> {
+  async #relay(client: PeerId, request: CacheRequest & { ask: 'relay' }, signal: AbortSignal): Promise<boolean> {
     const { relay, mesh, members, localStore, claims } = this.#components
     const key = request.key as ActionKey
     const result = decodeActionResult(request.result)
@@ -197,11 +157,7 @@ class CacheReplica {
     if (!replicas(key, members(), CACHE_REPLICAS_TOLERATED).includes(mesh.self)) return undefined
     if (!mayReplicate(result) || !(await isSigned(signatures, key, result))) return undefined
     if (!rules.admit(key, result)) return undefined
-    const bytes = totalBytes(result)
-    const release = this.#held.take(peer, bytes)
-    if (release !== undefined && this.#quota.take(peer, bytes)) return release
-    release?.()
-    return undefined
+    return this.#quotas.toStore(peer, totalBytes(result))
   }
 }
 
@@ -209,35 +165,4 @@ const NO_CLAIM = { kind: 'none' } as const
 
 function sendReply(session: MeshSession, reply: CacheReply, signal: AbortSignal): Promise<void> {
   return session.write(encodeCacheReply(reply), signal)
-}
-
-interface Account {
-  /** Bytes stored in the window that began at `since`. */
-  takenBytes: number
-  since: number
-}
-
-/** Limits how much each peer may store per minute, so that no peer can monopolize the disk. */
-class StoreQuota {
-  readonly #clock: Pick<Clock, 'now'>
-  /** One account per connected peer. */
-  readonly #accounts = new Map<PeerId, Account>()
-
-  constructor({ clock }: { readonly clock: Pick<Clock, 'now'> }) {
-    this.#clock = clock
-  }
-
-  /** Charges `bytes` to a peer. Returns false if that would exceed its quota. */
-  take(peer: PeerId, bytes: number): boolean {
-    const now = this.#clock.now()
-    const account = this.#accounts.getOrInsertComputed(peer, () => ({ takenBytes: 0, since: now }))
-    if (now - account.since >= CACHE_STORES_WINDOW_MS) Object.assign(account, { takenBytes: 0, since: now })
-    if (account.takenBytes + bytes > CACHE_STORES_PER_PEER_BYTES) return false
-    account.takenBytes += bytes
-    return true
-  }
-
-  drop(peer: PeerId): void {
-    this.#accounts.delete(peer)
-  }
 }

@@ -32,17 +32,11 @@ export async function isSigned(
 }
 
 /** The signed bytes: a domain separation prefix, the key and the canonically encoded result without that signature. */
-function statementOf(key: ActionKey, whole: ActionResult): Uint8Array {
-  const result = { ...whole, outputs: whole.outputs.map(({ isExecutable: _, ...output }) => output) }
+function statementOf(key: ActionKey, result: ActionResult): Uint8Array {
   const { origin } = result
-  const encoded = encodeUnchecked(origin ? { ...result, origin: unsigned(origin) } : unsigned(result))
+  const outputs = result.outputs.map(({ isExecutable: _, ...output }) => output)
+  const unsigned = origin ? { origin: { ...origin, signature: undefined } } : { signature: undefined }
+  const encoded = encodeUnchecked({ ...result, outputs, ...unsigned })
   const prefix = origin ? 'hybridgrid origin 1\0' : 'hybridgrid result 1\0'
   return Buffer.concat([Buffer.from(prefix), Buffer.from(key, 'hex'), encoded])
-}
-
-function unsigned<T extends { readonly signature?: Uint8Array | undefined }>({
-  signature: _,
-  ...rest
-}: T): Omit<T, 'signature'> {
-  return rest
 }

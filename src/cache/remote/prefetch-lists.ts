@@ -1,3 +1,4 @@
+import { SHA256_BYTES } from '../../base/data/digest.ts'
 import { PREFETCH_LIST_EVERY, PREFETCH_LIST_KEYS } from '../../base/limits/storage-limits.ts'
 import type { ActionKey } from '../digest.ts'
 
@@ -5,18 +6,11 @@ import type { ActionKey } from '../digest.ts'
 // downloads them before it asks for them. Lists are named by keys alone, so they need no notion of a project, and builds
 // with different compilers do not overwrite each other's. A wrong list costs only downloads.
 
-const KEY_BYTES = 32
-
-export const PREFETCH_LIST_MAX_BYTES = PREFETCH_LIST_KEYS * KEY_BYTES
+export const PREFETCH_LIST_MAX_BYTES = PREFETCH_LIST_KEYS * SHA256_BYTES
 
 /** Whether a key is one of those that get a list. */
 export function hasPrefetchList(key: ActionKey): boolean {
   return Number.parseInt(key.slice(-2), 16) % PREFETCH_LIST_EVERY === 0
-}
-
-export function decodePrefetchList(bytes: Uint8Array): readonly ActionKey[] {
-  const hex = Buffer.from(bytes).toString('hex')
-  return (hex.match(new RegExp(`.{${2 * KEY_BYTES}}`, 'g')) ?? []) as ActionKey[]
 }
 
 /** Records the order in which stored results are used, and writes the lists that a new result changes. */

@@ -13,6 +13,7 @@ import {
 } from '../../base/limits/storage-limits.ts'
 import type { ActionResult } from '../action-result.ts'
 import type { ActionKey } from '../digest.ts'
+import { keysIn } from '../digest.ts'
 import { type LocalStore, mayReplicate, openEntry, storeEntry } from '../mesh/cache-entry.ts'
 import { PACK_ENTRY_MAX_BYTES, type SignedPack, verifyPackEntry } from '../pack-entry.ts'
 import {
@@ -25,7 +26,7 @@ import {
 import type { ResultRules } from '../result-rules.ts'
 import { WaitBudget } from '../wait-budget.ts'
 import type { ResolvedAccess } from './bucket.ts'
-import { decodePrefetchList, hasPrefetchList, PREFETCH_LIST_MAX_BYTES, PrefetchListWriter } from './prefetch-lists.ts'
+import { hasPrefetchList, PREFETCH_LIST_MAX_BYTES, PrefetchListWriter } from './prefetch-lists.ts'
 import { UploadQueue } from './upload-queue.ts'
 import { type StorageProblem, WatchedBucket, type WatchedBucketComponents } from './watched-bucket.ts'
 
@@ -275,7 +276,7 @@ export class RemoteCache {
 
   async #followList(key: ActionKey): Promise<void> {
     const list = await this.#bucket.get(listName(key), PREFETCH_LIST_MAX_BYTES)
-    for (const next of list instanceof Uint8Array ? decodePrefetchList(list) : []) {
+    for (const next of list instanceof Uint8Array ? keysIn(list) : []) {
       if (this.#wanted.size < 2 * PREFETCH_LIST_KEYS && this.#prefetched.get(next) === undefined) this.#wanted.add(next)
     }
     this.#prefetch()

@@ -1,9 +1,9 @@
-import { decode, encode } from 'cborg'
-import { isSha256 } from '../../base/data/digest.ts'
+import { encode } from 'cborg'
 import { added, fields, list, number, text } from '../../base/data/shape.ts'
-import { ifThere } from '../../base/files/if-there.ts'
 import { STORAGE_KEYS_MAX, UNSENT_LISTS_MAX, UNSENT_MAX_MS } from '../../base/limits/storage-limits.ts'
+import { decodeAs } from '../../protocols/cbor.ts'
 import type { ActionKey } from '../digest.ts'
+import { isActionKey } from '../digest.ts'
 
 /** Results that were meant for a bucket, and have not reached it. */
 export interface UnsentUploads {
@@ -16,9 +16,8 @@ export interface UnsentUploads {
   readonly keys: Set<ActionKey>
 }
 
-const isKey = (value: unknown): value is ActionKey => text(value) && isSha256(value)
 const isSaved = list(
-  fields({ place: text, url: added(text), at: added(number), keys: list(isKey, STORAGE_KEYS_MAX) }),
+  fields({ place: text, url: added(text), at: added(number), keys: list(isActionKey, STORAGE_KEYS_MAX) }),
   UNSENT_LISTS_MAX,
 )
 
@@ -38,10 +37,7 @@ export function encodeUnsent(lists: readonly UnsentUploads[]): Uint8Array {
 
 /** A damaged file counts as empty. */
 export function decodeUnsent(bytes: Uint8Array | undefined, now: number): readonly UnsentUploads[] {
-  const saved: unknown = bytes && ifThere(() => decode(bytes))
-  if (!isSaved(saved)) return []
-  return mergeUnsent(
-    saved.map(({ place, url = '', at = now, keys }) => ({ place, url, at, keys: new Set(keys) })),
-    now,
-  )
+  const saved = decodeAs(isSaved, bytes) ?? []
+  const lists = saved.map(({ place, url = '', at = now, keys }) => ({ place, url, at, keys: new Set(keys) }))
+  return mergeUnsent(lists, now)
 }

@@ -231,23 +231,16 @@ export class WatchedBucket {
 
   problems(): readonly StorageProblem[] {
     const now = this.#components.clock.now()
-    const noted = [...this.#noted].map(([code, at]) => ({ code, detail: '', isUpload: false, agoMs: now - at }))
-    if (this.isSilent) return [{ code: 'silent', detail: '', isUpload: false, agoMs: 0 }, ...noted]
+    const problem = (code: StorageProblem['code'], agoMs = 0, detail = '') => ({ code, detail, isUpload: false, agoMs })
+    const describe = ({ last }: Failures, agoMs = 0) => problem(last.reason.code, agoMs, last.message)
+    const noted = [...this.#noted].map(([code, at]) => problem(code, now - at))
+    if (this.isSilent) return [problem('silent'), ...noted]
     const download = this.#failures.get('download')
     const upload = this.#failures.get('upload')
-    const describe = ({ last }: Failures) => ({
-      code: last.reason.code,
-      detail: last.message,
-      isUpload: false,
-      agoMs: 0,
-    })
     if (upload && upload.last.reason.code === download?.last.reason.code && !mayBeMiss(upload.last))
       return [describe(upload), ...noted]
-    const lasting = [
-      ...(upload ? [{ ...describe(upload), isUpload: true }] : []),
-      ...(download ? [{ ...describe(download), agoMs: now - download.seenAt }] : []),
-    ]
-    return [...lasting, ...noted]
+    const ofUploads = upload ? [{ ...describe(upload), isUpload: true }] : []
+    return [...ofUploads, ...(download ? [describe(download, now - download.seenAt)] : []), ...noted]
   }
 
   /** Whether the last upload has failed. */
@@ -289,11 +282,9 @@ export class WatchedBucket {
   async #checkReading(): Promise<void> {
     const [name, at] = [this.#existing, this.#components.clock.now()]
     if (name === undefined) return
+    const read = () => this.#request('download', 0, (bucket, signal) => this.#read(bucket, name, 0, signal))
     if (this.#readCheck === undefined || at - this.#readCheck.at >= STORAGE_PAUSE_MS)
-      this.#readCheck = {
-        at,
-        done: this.#request('download', 0, (bucket, signal) => this.#read(bucket, name, 0, signal)),
-      }
+      this.#readCheck = { at, done: read() }
     await this.#readCheck.done
   }
 

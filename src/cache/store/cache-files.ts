@@ -1,3 +1,4 @@
+import { disposable } from '../../base/async/disposable.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import { messageOf } from '../../base/errors.ts'
@@ -132,12 +133,8 @@ export class CacheFiles {
 
   /** Reads a file without verifying it, and protects it from eviction meanwhile. Undefined if it cannot be read. */
   async read(file: CacheFile): Promise<Uint8Array | undefined> {
-    const release = this.hold([file.name])
-    try {
-      return await this.#disk.read(this.pathOf(file), file.bytes)
-    } finally {
-      release()
-    }
+    using _held = disposable(this.hold([file.name]))
+    return await this.#disk.read(this.pathOf(file), file.bytes)
   }
 
   /** Whether the file is unchanged since it was last verified. */

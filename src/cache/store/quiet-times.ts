@@ -49,11 +49,7 @@ export class QuietTimes {
   async suspendDuring(work: () => Promise<void>): Promise<void> {
     this.#suspensions += 1
     for (const wake of this.#sleepers) wake()
-    try {
-      await work()
-    } finally {
-      this.#suspensions -= 1
-    }
+    await Promise.try(work).finally(() => (this.#suspensions -= 1))
   }
 
   /** How many calls are being served. */

@@ -1,4 +1,4 @@
-/* Compares the streams and variables of a call record with ours. Spec: src/repeats/recorded-variables.ts. */
+/* Compares the streams and variables of a call record with ours. Spec: src/repeats/call-environments.ts. */
 #ifndef HG_RECORDED_VARIABLES_H
 #define HG_RECORDED_VARIABLES_H
 

@@ -26,12 +26,7 @@ export type ImportedPartsComponents = LocalAnswerComponents &
     readonly lookupGraceMs?: number
   }
 
-const isQuery = fields({
-  pack: (value): value is Sha256Hex => text(value) && isSha256(value),
-  part: text,
-  id: count,
-  build: text,
-})
+const isQuery = fields({ pack: isSha256, part: text, id: count, build: text })
 
 const USES_MAX = 128
 /** Calls outside `hgbuild` do not tell where a build begins. */
@@ -98,7 +93,7 @@ export class ImportedParts {
     const find = () => packs.find(query.pack)?.find(query.part, query.id)
     const part = find()
     if (use === undefined || part === undefined || part.state === 'unchecked') return null
-    if (part.state === 'pending' && use.sampled.has(part.name)) return this.#samples.expect(query.pack, part)
+    if (part.state === 'pending' && use.init.sampled.has(part.name)) return this.#samples.expect(query.pack, part)
     if (part.state === 'pending')
       await withDeadline(clock, QUERY_MAX_MS + lookupGraceMs, undefined, () => use.need(part)).catch(() => undefined)
     const { state, local } = find() ?? part
@@ -124,7 +119,7 @@ export class ImportedParts {
 
   #useIn(pack: Sha256Hex, build: string | undefined): PackUse | undefined {
     const use = this.#uses.get(pack)
-    return this.#isCurrent(use?.call, build) ? use : undefined
+    return this.#isCurrent(use?.init.call, build) ? use : undefined
   }
 
   #isCurrent(earlier: Call | undefined, build: string | undefined): boolean {
@@ -158,7 +153,7 @@ export class ImportedParts {
     const sampled = this.#samples.draw([...new Set(imported.map(({ name }) => name))])
     const use = new PackUse(parts, { set, call, sharing, folders: survey.folders, sampled })
     this.#uses.set(set.pack, use)
-    use.begin(set.part)
+    use.begin()
   }
 
   /** The real paths of the search path and of the project. */

@@ -1,18 +1,14 @@
 import { oncePerObject } from '../../base/collections/memoize.ts'
 import { PATH_CHECKS, PATH_TYPES } from '../../base/launcher/record-constants.ts'
-import type { CallRecords } from '../../cache/call-records.ts'
 import { EVERY_RESULT, ruleName } from '../../cache/result-rules.ts'
 import type { RecordedInputs } from '../../execution/privacy/call-inputs.ts'
 import { Dependencies } from '../../inputs/dependencies.ts'
-import type { NodeState } from '../../inputs/node-state.ts'
+import type { LocalAnswerComponents } from '../local-answer.ts'
 import { RecordWriter } from '../record-writer.ts'
 import type { PartDetails } from './pack.ts'
 import type { PartSummary } from './part-summary.ts'
 
-export interface LocalSectionComponents {
-  readonly records: Pick<CallRecords, 'pathOf'>
-  readonly nodeState: Pick<NodeState, 'note'>
-}
+export type LocalSectionComponents = Pick<LocalAnswerComponents, 'records' | 'nodeState'>
 
 /** The imported parts of a pack have one list. */
 const jsonOf = oncePerObject((folders: readonly string[]) => JSON.stringify(folders))

@@ -1,20 +1,12 @@
-import { momentOf } from '../../cache/cacheable.ts'
 import { EVERY_RESULT } from '../../cache/result-rules.ts'
-import { type Call, callOf } from '../../execution/calls/call.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
-import { Dependencies } from '../../inputs/dependencies.ts'
-import { SETTINGS_STATE } from '../local-answer.ts'
-import { recordedDevices } from '../recorded-devices.ts'
-import { RecordingLauncher } from '../recording-launcher.ts'
+import { type NotedPlan, notedPlan } from '../local-answer.ts'
+import { recordedDevices } from '../recorded-paths.ts'
 import { outcomeIfUnfit, type WriteRecordComponents } from '../write-record.ts'
 import type { ImportedParts } from './imported-parts.ts'
 import { describeSet, type OptionSet } from './option-set.ts'
-import type { Packs } from './packs.ts'
 
-export type OpenSetComponents = WriteRecordComponents & {
-  readonly packs: Pick<Packs, 'find' | 'saved'>
-  readonly imported: Pick<ImportedParts, 'open'>
-}
+export type OpenSetComponents = WriteRecordComponents & { readonly imported: ImportedParts }
 
 /** A plan that had to wait has filled the caches for the next one. */
 const PLANS_MAX = 3
@@ -26,8 +18,10 @@ const PLANS_MAX = 3
 export async function openSet(components: OpenSetComponents, hello: LauncherHello): Promise<boolean> {
   const { environments, sets, packs, imported, nodeState, privacy } = components
   for (let attempt = 0; attempt < PLANS_MAX; attempt += 1) {
-    const { call, dependencies, set } = await planOptions(components, hello)
-    if (set === undefined || packs.find(set.pack) === undefined || privacy.ofJob({ call }) !== undefined) return false
+    const plan = await planOptions(components, hello)
+    if (plan === undefined) return false // The whole plan then meets any error.
+    const { call, dependencies, planned: set } = plan
+    if (packs.find(set.pack) === undefined || privacy.ofJob({ call }) !== undefined) return false
     const environment = await environments.of(call, dependencies)
     const unfit = outcomeIfUnfit(components, call, dependencies)
     if (unfit === 'waited' || unfit === 'changed') continue
@@ -44,20 +38,13 @@ export async function openSet(components: OpenSetComponents, hello: LauncherHell
   return false
 }
 
-async function planOptions(
-  { clock, nodeState, table, toolFor, version }: OpenSetComponents,
-  hello: LauncherHello,
-): Promise<{ readonly call: Call; readonly dependencies: Dependencies; readonly set: OptionSet | undefined }> {
-  const launcher = new RecordingLauncher(hello)
-  const call = callOf(hello, momentOf(clock), launcher)
-  const dependencies = new Dependencies()
-  for (const state of [SETTINGS_STATE, EVERY_RESULT]) nodeState.note(state, dependencies)
-  const plan = async () => {
+function planOptions(components: OpenSetComponents, hello: LauncherHello): Promise<NotedPlan<OptionSet> | undefined> {
+  const { nodeState, table, toolFor, version } = components
+  return notedPlan(components, hello, async (call, dependencies) => {
+    nodeState.note(EVERY_RESULT, dependencies)
     const set = describeSet(hello, await toolFor(call).planOptions?.(call), version)
     // Launchers hash files only on the devices of the directories that a plan has seen.
     if (set !== undefined) table.refreshFolder(table.folder(set.sourceFolder), table.passes.after(call.began.now))
     return set
-  }
-  const set = await dependencies.during(plan).catch(() => undefined) // The whole plan then meets the error.
-  return { call, dependencies, set: launcher.hasRefused ? undefined : set }
+  })
 }

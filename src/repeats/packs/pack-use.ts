@@ -1,24 +1,25 @@
-import type { Sha256Hex } from '../../base/data/digest.ts'
-import type { CallRecords } from '../../cache/call-records.ts'
 import type { CompileCache } from '../../cache/compile-cache.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { totalBytes } from '../../cache/mesh/cache-entry.ts'
 import { BATCH_KEYS_MAX, type ResultBatches } from '../../cache/mesh/result-batches.ts'
+import type { ResultRules } from '../../cache/result-rules.ts'
 import type { Sharing } from '../../cache/sharing.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import { unnoted } from '../../inputs/dependencies.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 import { inside } from '../../inputs/routes.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import { type AdmissionComponents, admit, type Place } from './admission.ts'
+import { type LocalSectionComponents, localSection, statesOfPart } from './local-section.ts'
 import type { OptionSet } from './option-set.ts'
+import type { Pack } from './pack.ts'
 import { idOf, type Part } from './pack.ts'
 import type { Packs } from './packs.ts'
+import { otherFilesOf } from './part-paths.ts'
 
-export type PackUseComponents = AdmissionComponents & {
+export type PackUseComponents = LocalSectionComponents & {
+  readonly rules: Pick<ResultRules, 'allows' | 'trusts'>
   readonly table: PathTable
   readonly packs: Pick<Packs, 'find' | 'save'>
-  readonly records: Pick<CallRecords, 'hasResult'>
   readonly cache: Pick<CompileCache, 'prefetch'>
   readonly batches: Pick<ResultBatches, 'fetch'>
   readonly stopping: AbortSignal
@@ -31,7 +32,8 @@ export interface PackUseInit {
   /** The call that began it. The other calls of the set have the same destinations. */
   readonly call: Call
   readonly sharing: Sharing
-  readonly folders: Place['folders']
+  /** The innermost directories of the pack's inputs. */
+  readonly folders: readonly string[]
   /** The names of the parts whose calls are to go through the node. */
   readonly sampled: ReadonlySet<string>
 }
@@ -46,12 +48,8 @@ const SINGLES_MAX = 8
 
 /** One build's use of a pack's imported parts. It fetches their results, and makes them ready. */
 export class PackUse {
-  readonly call: Call
-  readonly sampled: ReadonlySet<string>
+  readonly init: PackUseInit
   readonly #components: PackUseComponents
-  readonly #name: Sha256Hex
-  readonly #place: Place
-  readonly #sharing: Sharing
   /** The names of the parts whose results have not been asked for, in the order in which the signer built them. */
   #wanted: string[] = []
   readonly #fetching = new Map<ActionKey, Promise<void>>()
@@ -60,21 +58,18 @@ export class PackUse {
   #asked = 0
   #batches = 0
 
-  constructor(components: PackUseComponents, { set, call, sharing, folders, sampled }: PackUseInit) {
+  constructor(components: PackUseComponents, init: PackUseInit) {
     this.#components = components
-    this.#name = set.pack
-    this.#place = { sourceFolder: set.sourceFolder, folders }
-    this.#sharing = sharing
-    this.call = call
-    this.sampled = sampled
+    this.init = init
   }
 
-  /** Makes the pending parts ready whose results are here, and begins to fetch the others, starting with the call `first`. */
-  begin(first: string): void {
-    const pending = this.#components.packs.find(this.#name)?.parts() ?? []
-    const missing = this.#makeReady(pending.filter(({ name, state }) => state === 'pending' && !this.sampled.has(name)))
+  /** Makes the pending parts ready whose results are here, and begins to fetch the others, starting with the set's own call. */
+  begin(): void {
+    const { set, sampled } = this.init
+    const pending = this.#components.packs.find(set.pack)?.parts() ?? []
+    const missing = this.#makeReady(pending.filter(({ name, state }) => state === 'pending' && !sampled.has(name)))
     const names = [...new Set(missing.map(({ name }) => name))]
-    const at = Math.max(0, names.indexOf(first))
+    const at = Math.max(0, names.indexOf(set.part))
     this.#wanted = [...names.slice(at), ...names.slice(0, at)]
     this.#prefetch()
   }
@@ -105,13 +100,13 @@ export class PackUse {
   /** Fills a batch with the next wanted parts that are for the sources as they are here. */
   #nextBatch(first: readonly Part[]): readonly Part[] {
     const { packs, table } = this.#components
-    const pack = packs.find(this.#name)
+    const pack = packs.find(this.init.set.pack)
     const parts = [...first]
     const countMax = Math.min(BATCH_KEYS_MAX, this.#credit - this.#asked)
     while (parts.length < countMax && outputBytes(parts) < BATCH_BYTES && this.#wanted.length > 0) {
       const versions = pack?.versionsOf(this.#wanted.shift() ?? '') ?? []
       const part = versions.find(({ details: { source } }) => {
-        const entry = unnoted(() => table.file(inside(this.#place.sourceFolder, source.name)))
+        const entry = unnoted(() => table.file(inside(this.init.set.sourceFolder, source.name)))
         // Its size nearly always tells, and a mistake costs only a download.
         return (
           entry.stat?.size === source.bytes && (versions.length === 1 || table.content(entry)?.digest === source.digest)
@@ -137,7 +132,7 @@ export class PackUse {
       }
     }
     const fetch = async () => {
-      const sources = this.#sharing.replicas ? await batches.fetch(keys, stopping) : undefined
+      const sources = this.init.sharing.replicas ? await batches.fetch(keys, stopping) : undefined
       for (const [key, from] of sources ?? []) onFetched(key, from)
       end(parts.filter(({ details }) => sources?.has(details.key)))
       const rest = parts.filter(({ details }) => !sources?.has(details.key))
@@ -156,7 +151,7 @@ export class PackUse {
     const { cache, stopping, onFetched } = this.#components
     const { key, outputs } = part.details
     const digests = outputs.map(({ digest }) => digest)
-    const from = await cache.prefetch(key, digests, stopping, this.#sharing).catch(() => undefined) // The node is stopping.
+    const from = await cache.prefetch(key, digests, stopping, this.init.sharing).catch(() => undefined) // The node is stopping.
     if (from !== undefined) onFetched(key, from)
     return part
   }
@@ -164,10 +159,10 @@ export class PackUse {
   /** Returns those of the parts whose results are not here. */
   #makeReady(parts: readonly Part[]): readonly Part[] {
     const { packs, records } = this.#components
-    const pack = packs.find(this.#name)
+    const pack = packs.find(this.init.set.pack)
     const admitted = parts.filter((part) => {
       const current = records.hasResult(part.details.key) ? pack?.find(part.name, idOf(part)) : undefined
-      return pack && current?.state === 'pending' && admit(this.#components, pack, current, this.#place)
+      return pack && current?.state === 'pending' && admit(this.#components, pack, current, this.init)
     })
     if (pack !== undefined && admitted.length > 0) packs.save(pack, admitted.length > 1 ? 'now' : 'soon')
     return parts.filter(({ details }) => !records.hasResult(details.key))
@@ -176,4 +171,23 @@ export class PackUse {
 
 function outputBytes(parts: readonly Part[]): number {
   return parts.reduce((sum, { details }) => sum + totalBytes(details), 0)
+}
+
+/** Makes an imported part ready, provided that this machine holds its result and may use it. Returns whether it did. */
+function admit(components: PackUseComponents, pack: Pack, part: Part, { set, folders }: PackUseInit): boolean {
+  const { records, rules, nodeState } = components
+  const { key, source, outputs, signer = '' } = part.details
+  const result = records.peekResult(key)
+  if (result === undefined || !rules.allows(key, result) || !rules.trusts(signer)) return false
+  const isStored = ({ digest, bytes }: (typeof outputs)[number]) =>
+    bytes > 0 && result.outputs.some((output) => output.digest === digest && output.bytes === bytes)
+  const prints = result.stdout.length + result.stderr.length > 0
+  if (prints || result.outputs.length !== outputs.length || !outputs.every(isStored)) return false
+  const path = inside(set.sourceFolder, source.name)
+  if (!nodeState.isUnset(path)) return false // This node's scanner may have been found wrong about the source.
+  const producer = result.origin && { id: result.origin.id, name: result.origin.name }
+  const inputs = { folders, files: otherFilesOf(pack, part.checks) }
+  const about = { costMs: result.costMs, producer, inputs }
+  const local = localSection(components, part.details, statesOfPart(components, key, path), about)
+  return pack.update(part, { state: 'ready', local })
 }

@@ -1,11 +1,12 @@
 import { crc32 } from 'node:zlib'
+import { oncePerObject } from '../../base/collections/memoize.ts'
 import { asBuffer, unlessMalformed } from '../../base/data/bytes.ts'
-import { isSha256, SHA256_BYTES, type Sha256Hex } from '../../base/data/digest.ts'
+import { SHA256_BYTES, type Sha256Hex } from '../../base/data/digest.ts'
 import { parseJson } from '../../base/data/json.ts'
 import { added, count, countUpTo, fields, list, type Shaped, text } from '../../base/data/shape.ts'
 import { PART_NAME_BYTES, PART_STATES, RECORD_VERSIONS_MAX } from '../../base/launcher/record-constants.ts'
 import { PACK_MAX_BYTES, PACK_PARTS_MAX, PART_OUTPUTS_MAX } from '../../base/limits/cache-limits.ts'
-import type { ActionKey, BlobDigest } from '../../cache/digest.ts'
+import { isActionKey, isBlobDigest } from '../../cache/digest.ts'
 import { isPackName } from '../../cache/pack-entry.ts'
 import { RecordWriter } from '../record-writer.ts'
 import { type Check, parseCheck } from './checks.ts'
@@ -21,17 +22,16 @@ import { malformed, PackReader } from './pack-reader.ts'
 //   parts   each has its state, its ID, a block with the 16-bit numbers of its checks, a block that tells a launcher where
 //           this machine has the result, and details in JSON, which only the node reads
 
-const isDigest = (value: unknown): value is BlobDigest => text(value) && isSha256(value)
 const isDetails = fields({
-  key: (value): value is ActionKey => isDigest(value),
+  key: isActionKey,
   /** The name of the source in its directory. It only tells which results to prefetch, and how to explain a miss. */
   source: fields({
     name: (value): value is string => text(value) && /^[^/\0]{1,255}$/.test(value),
-    digest: isDigest,
+    digest: isBlobDigest,
     bytes: count,
   }),
   /** In the order of the option set's outputs. */
-  outputs: list(fields({ digest: isDigest, bytes: count, crc32: countUpTo(2 ** 32 - 1) }), PART_OUTPUTS_MAX),
+  outputs: list(fields({ digest: isBlobDigest, bytes: count, crc32: countUpTo(2 ** 32 - 1) }), PART_OUTPUTS_MAX),
   /** Who vouches for the checks, unless this node has made them. */
   signer: added(text),
 })
@@ -85,7 +85,6 @@ export class Pack {
   #next: readonly Sha256Hex[] = []
   #count = 0
   #partBytes = 0
-  readonly #encoded = new WeakMap<Part, Encoded>()
   #encodedTable: Encoded | undefined
 
   constructor(name: Sha256Hex) {
@@ -200,7 +199,7 @@ export class Pack {
   }
 
   encode(): Buffer {
-    const parts = this.parts().map((part) => ({ name: part.name, ...this.#encode(part) }))
+    const parts = this.parts().map((part) => ({ name: part.name, ...encodedPart(part) }))
     const table = this.#encodeTable()
     writer.clear()
     writer.block(() => {
@@ -250,19 +249,6 @@ export class Pack {
     return this.#encodedTable
   }
 
-  #encode(part: Part): Encoded {
-    const known = this.#encoded.get(part)
-    if (known !== undefined) return known
-    const { state, checks, local, details } = part
-    writer.clear()
-    writer.u8(PART_STATES[state]).u32(idOf(part))
-    writer.block(() => writer.bytes(new Uint8Array(checks.buffer, checks.byteOffset, checks.byteLength)))
-    const bytes = Buffer.from(writer.block(() => writer.bytes(local)).text(JSON.stringify(details)).written)
-    const encoded = { bytes, crc: crc32(bytes) }
-    this.#encoded.set(part, encoded)
-    return encoded
-  }
-
   #intern(checks: readonly string[]): Uint16Array {
     const positions = new Uint16Array(checks.length)
     for (let at = 0; at < checks.length; at += 1) {
@@ -309,11 +295,8 @@ export class Pack {
     const file = new PackReader(bytes)
     const [headBytes, crc] = [file.u32(), file.u32()]
     const head = new PackReader(file.take(headBytes, (taken) => crc32(taken, crc32(this.name)) === crc))
-    const [table, offsets, index] = [
-      head.block().toString('latin1'),
-      new PackReader(head.block()),
-      new PackReader(head.block()),
-    ]
+    const table = head.block().toString('latin1')
+    const [offsets, index] = [new PackReader(head.block()), new PackReader(head.block())]
     const next = head.block().toString('hex', 0, NEXT_PACKS_MAX * SHA256_BYTES)
     for (const name of next.match(/.{64}/g) ?? []) this.addNext(name as Sha256Hex)
     for (let start = offsets.u32(); !offsets.isAtEnd;) {
@@ -323,12 +306,8 @@ export class Pack {
     }
     if (index.bytesLeft > PACK_PARTS_MAX * RECORD_VERSIONS_MAX * INDEX_ENTRY_BYTES) throw malformed()
     while (!index.isAtEnd) {
-      const [name, , length, partCrc] = [
-        index.take(PART_NAME_BYTES).toString('hex'),
-        index.u32(),
-        index.u32(),
-        index.u32(),
-      ]
+      const name = index.take(PART_NAME_BYTES).toString('hex')
+      const [, length, partCrc] = [index.u32(), index.u32(), index.u32()]
       const part = this.#readPart(name, new PackReader(file.take(length, (taken) => crc32(taken) === partCrc)))
       if (this.versionsOf(name).length >= RECORD_VERSIONS_MAX) throw malformed()
       this.#set(name, [...this.versionsOf(name), part])
@@ -349,3 +328,12 @@ export class Pack {
 
 /** Its entry in the index, and its details. */
 const PART_OVERHEAD_BYTES = 400
+
+const encodedPart = oncePerObject((part: Part): Encoded => {
+  const { state, checks, local, details } = part
+  writer.clear()
+  writer.u8(PART_STATES[state]).u32(idOf(part))
+  writer.block(() => writer.bytes(new Uint8Array(checks.buffer, checks.byteOffset, checks.byteLength)))
+  const bytes = Buffer.from(writer.block(() => writer.bytes(local)).text(JSON.stringify(details)).written)
+  return { bytes, crc: crc32(bytes) }
+})

@@ -67,7 +67,7 @@ export class Packs {
     unsaved.isChanged = true
     this.#unsaved.set(pack.name, unsaved)
     if (when === 'now') unsaved.hurry.abort(HURRIED)
-    if (waiting === undefined) this.#tasks.track(this.#write(pack.name))
+    if (waiting === undefined) this.#tasks.track(this.#write(unsaved))
   }
 
   /** Resolves when a pack's file has the changes so far. */
@@ -99,10 +99,10 @@ export class Packs {
     for (const { name } of [...this.#kept.values()]) this.#kept.delete(name)
   }
 
-  async #write(name: Sha256Hex): Promise<void> {
+  async #write(unsaved: Unsaved): Promise<void> {
     const { clock, records } = this.#components
-    const unsaved = this.#unsaved.get(name)
-    while (unsaved?.isChanged) {
+    const { name } = unsaved.pack
+    while (unsaved.isChanged) {
       await pause(clock, Math.min(unsaved.pack.bytes / DELAY.bytesPerMs, DELAY.maxMs), unsaved.hurry.signal)
       unsaved.isChanged = false
       unsaved.hurry = new AbortController()
@@ -112,7 +112,7 @@ export class Packs {
     }
     this.#unsaved.delete(name)
     this.#kept.delete(name) // Its size has changed.
-    if (unsaved !== undefined) this.#kept.set(name, unsaved.pack)
+    this.#kept.set(name, unsaved.pack)
   }
 }
 

@@ -1,32 +1,17 @@
 import { isSha256, type Sha256Hex } from '../../base/data/digest.ts'
 import { parseJson } from '../../base/data/json.ts'
-import {
-  added,
-  count,
-  fields,
-  flag,
-  inJson,
-  list,
-  number,
-  type Shape,
-  type Shaped,
-  text,
-} from '../../base/data/shape.ts'
-import { RECORD_MAX_BYTES } from '../../base/launcher/record-constants.ts'
+import { added, count, fields, flag, inJson, number, type Shape, type Shaped, text } from '../../base/data/shape.ts'
 import { baseName } from '../../base/paths/file-name.ts'
-import type { ActionKey } from '../../cache/digest.ts'
+import { isActionKey } from '../../cache/digest.ts'
 import type { ActionFacts } from '../../cache/miss-reason.ts'
-import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { isSummarizedHello, type ReportedSummary } from '../hit-summary.ts'
+import { COMMAND_FACTS, many } from '../record-format.ts'
 import { isOutputRule, outputPath, partName } from './option-set.ts'
 import type { Packs } from './packs.ts'
 import { filesOf } from './part-paths.ts'
 
 // For a hit from a part, a launcher reports the summary of the option set, that of the part, the directories of its
 // inputs, and the arguments in which its call differs from the set's. Together they give the summary that a whole record would have.
-
-const many = <T>(item: Shape<T>) => list(item, RECORD_MAX_BYTES)
-const isDigest = (value: unknown): value is Sha256Hex => text(value) && isSha256(value)
 
 const isSetSummary = fields({
   /** That of the call which has established the set. */
@@ -37,23 +22,17 @@ const isSetSummary = fields({
   destinations: many(text),
   /** The variables with which to compile on save. */
   rememberedEnv: added(many(text)),
-  facts: fields({
-    toolchain: (value): value is ToolchainId => text(value),
-    compiler: text,
-    cwd: text,
-    args: many(text),
-    env: many(text),
-  }),
+  facts: fields(COMMAND_FACTS),
 })
 export type SetSummary = Shaped<typeof isSetSummary>
 
 const isPartSummary = fields({
-  key: (value): value is ActionKey => isDigest(value),
+  key: isActionKey,
   costMs: number,
   producer: added(fields({ id: text, name: text })),
   /** The digest of the source. */
   source: text,
-  outputs: many(fields({ digest: isDigest, bytes: count, file: text })),
+  outputs: many(fields({ digest: isSha256, bytes: count, file: text })),
   /** The inputs that are not named like headers. */
   files: many(text),
 })

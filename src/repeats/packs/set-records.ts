@@ -5,14 +5,14 @@ import type { Sha256Hex } from '../../base/data/digest.ts'
 import { PATH_CHECKS } from '../../base/launcher/record-constants.ts'
 import { folderOf, inFolder } from '../../base/paths/file-name.ts'
 import type { CallRecords } from '../../cache/call-records.ts'
-import { type Call, isTypedByUser } from '../../execution/calls/call.ts'
+import type { Call } from '../../execution/calls/call.ts'
 import type { Dependencies, Observation } from '../../inputs/dependencies.ts'
 import type { RecordedEnvironment } from '../call-environments.ts'
-import { summarizedHello } from '../hit-summary.ts'
+import { summarizedCall } from '../hit-summary.ts'
 import { newVersion, versionsIn, withVersion } from '../record-format.ts'
 import type { RecordWriter } from '../record-writer.ts'
 import { writePaths } from '../recorded-paths.ts'
-import { streamsOfSet } from '../recorded-streams.ts'
+import { streamsOf } from '../recorded-streams.ts'
 import type { OptionSet } from './option-set.ts'
 import type { SetSummary } from './part-summary.ts'
 
@@ -65,7 +65,7 @@ export class SetRecords {
     const last = name && this.#written.get(name)
     const isKnown = last?.pack === set.pack && last.environment === environment
     if (name === undefined || (isKnown && (holds || last.at > call.began.now))) return last?.writing
-    const streams = streamsOfSet(call.hello, dependencies)
+    const streams = streamsOf(call.hello, dependencies)
     writer.clear()
     writer
       .block(() => states.map(([slot, value]) => writer.u32(slot).u32(value)))
@@ -100,10 +100,9 @@ function isOfSet({ shared: { command, source, outputs } }: OptionSet): (observat
 
 function summaryOf({ positions, outputs, shared }: OptionSet, { call, environment }: PlanOfSet): SetSummary {
   return {
-    hello: summarizedHello(call.hello),
+    ...summarizedCall(call),
     positions,
     outputs,
-    isTyped: isTypedByUser({ ...call, options: { ...call.options, build: undefined } }),
     destinations: environment.destinations,
     rememberedEnv: shared.rememberedEnv,
     facts: shared.command,

@@ -50,7 +50,7 @@ export class ShippedPacks {
   ship(name: Sha256Hex, isSelected: (details: PartDetails) => boolean): Uint8Array | undefined {
     const { packs, rules } = this.#components
     const pack = packs.find(name)
-    if (pack === undefined || pack.parts().length < SHIPPED_PARTS_MIN) return undefined
+    if (pack === undefined || pack.count < SHIPPED_PARTS_MIN) return undefined
     const isMarked = memoize(this.#components.isMarkedFolder, FOLDERS_MAX)
     const mayLeave = ({ details, checks }: Part) =>
       (details.signer === undefined || rules.trusts(details.signer)) &&
@@ -64,7 +64,7 @@ export class ShippedPacks {
       if (own !== undefined)
         shipped.add({ name: call, state: 'unchecked', local: NOTHING, details: known(details) }, own)
     }
-    return shipped.parts().length < SHIPPED_PARTS_MIN ? undefined : shipped.encode()
+    return shipped.count < SHIPPED_PARTS_MIN ? undefined : shipped.encode()
   }
 
   /** The parts with these keys, from the packs that were used after a wall time. */

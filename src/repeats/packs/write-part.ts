@@ -1,6 +1,5 @@
 import { baseName } from '../../base/paths/file-name.ts'
 import type { ActionResult } from '../../cache/action-result.ts'
-import type { CallRecords } from '../../cache/call-records.ts'
 import { asBlobDigest } from '../../cache/digest.ts'
 import { EVERY_RESULT } from '../../cache/result-rules.ts'
 import type { BlobStore } from '../../cache/store/blob-store.ts'
@@ -18,10 +17,10 @@ import type { Packs } from './packs.ts'
 import type { PlanOfSet, SetRecords } from './set-records.ts'
 
 export type WritePartComponents = LocalSectionComponents & {
-  readonly records: Pick<CallRecords, 'peekResult' | 'hasResult'>
-  readonly blobs: Pick<BlobStore, 'checkable'>
-  readonly packs: Pick<Packs, 'open' | 'save' | 'noteOrder'>
+  readonly blobs: Pick<BlobStore, 'checkable' | 'write'>
+  readonly packs: Packs
   readonly sets: Pick<SetRecords, 'write'>
+  /** One buffer serves all records, because each new one of this size costs page faults. */
   readonly writer: RecordWriter
 }
 
