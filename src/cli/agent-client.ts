@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import { DeadlineError, withDeadline } from '../base/async/deadline.ts'
 import type { Clock } from '../base/clock.ts'
-import type { Shape } from '../base/data/shape.ts'
+import { list, type Shape, text } from '../base/data/shape.ts'
 import { errnoOf, HybridgridError } from '../base/errors.ts'
 import { agentFolders, connectToAgent } from '../base/launcher/agent-connection.ts'
 import { decodeToLauncher, encodeFromLauncher } from '../protocols/launcher-codec.ts'
@@ -16,9 +16,7 @@ export type AgentFailure =
 export class AgentError extends HybridgridError<AgentFailure> {}
 
 /** Whether a node is running, but gave no answer. */
-export function isSilence(
-  error: unknown,
-): error is AgentError & { readonly reason: { readonly code: 'AGENT_SILENT' } } {
+export function isSilence(error: unknown): boolean {
   return error instanceof AgentError && error.reason.code === 'AGENT_SILENT'
 }
 
@@ -40,12 +38,23 @@ export function agentOf(stateDirectory: string, clock: Clock): AskAgent {
     if (json === undefined) return undefined
     const answer: unknown = JSON.parse(json)
     if (shape(answer)) return answer
-    throw new AgentError(
-      { code: 'AGENT_REFUSED', question },
-      `the node gave an invalid answer to the query '${question}'`,
-    )
+    const message = `the node gave an invalid answer to the query '${question}'`
+    throw new AgentError({ code: 'AGENT_REFUSED', question }, message)
   }
 }
+
+/** Asks for a list that only adds to a report. It is empty without a node, and if the query fails. */
+export async function askList<T>(
+  ask: AskAgent,
+  question: string,
+  shape: Shape<readonly T[]>,
+  args?: unknown,
+): Promise<readonly T[]> {
+  return (await ask(question, shape, args).catch(() => undefined)) ?? []
+}
+
+/** Lines that the node has worded itself, and mostly gives only once. */
+export const isLines = list(text, Number.POSITIVE_INFINITY)
 
 /** Twenty compilers take about five seconds. After this time, a command shows those that are known. */
 const IDENTIFY_MAX_MS = 30_000
@@ -91,10 +100,8 @@ async function query(
     const errno = errnoOf(error)
     if (NO_NODE_ERRNOS.has(errno)) return undefined
     if (errno === '') throw error
-    throw new AgentError(
-      { code: 'AGENT_UNREACHABLE', errno },
-      `the node cannot be reached over the socket in ${stateDirectory}: ${errno}`,
-    )
+    const message = `the node cannot be reached over the socket in ${stateDirectory}: ${errno}`
+    throw new AgentError({ code: 'AGENT_UNREACHABLE', errno }, message)
   } finally {
     socket?.destroy()
   }

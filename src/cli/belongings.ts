@@ -18,7 +18,7 @@ export interface Belonging {
 
 export interface BelongingsInit {
   readonly stateDirectory: string
-  readonly env: Readonly<Record<string, string | undefined>>
+  readonly env: NodeJS.ProcessEnv
   /** The user's home directory. */
   readonly userHome: string | undefined
   readonly userId: number

@@ -10,7 +10,7 @@ import { newerDirectoryFormat, refuseNewerFormat } from '../node/settings/stored
 import { withdrawState } from '../repeats/published-state.ts'
 import { type CacheStatus, idleCacheStatus, isCacheStatus, isMaintenanceProgress } from '../status/cache-listing.ts'
 import type { Context } from './command.ts'
-import { noNode } from './exit-codes.ts'
+import { answered } from './exit-codes.ts'
 import { asDirectoryOwner } from './nodes/directory-owner.ts'
 import { nodeSettings } from './nodes/node-settings.ts'
 import { closeStateDirectory } from './nodes/state-directory.ts'
@@ -24,24 +24,18 @@ export interface CacheAccess {
 
 /** Runs `work` on the local cache, for the `hg cache` commands. */
 export async function withCache<T>(context: Context, work: (cache: CacheAccess) => Promise<T>): Promise<T> {
-  if ((await context.ask('cache-stats', isCacheStatus)) !== undefined) return work(throughNode(context))
-  return onDisk(context, work)
-}
-
-function throughNode({ ask }: Context): CacheAccess {
-  return {
-    stats: async () => (await ask('cache-stats', isCacheStatus)) ?? nodeStopped(),
-    begin: async (chore) => (await ask('cache-begin', isMaintenanceProgress, { chore })) ?? nodeStopped(),
-    progress: async () => (await ask('cache-progress', isMaintenanceProgress)) ?? nodeStopped(),
-  }
-}
-
-function onDisk<T>(context: Context, work: (cache: CacheAccess) => Promise<T>): Promise<T> {
+  const { ask } = context
+  if ((await ask('cache-stats', isCacheStatus)) !== undefined)
+    return work({
+      stats: () => ask('cache-stats', isCacheStatus).then(answered),
+      begin: (chore) => ask('cache-begin', isMaintenanceProgress, { chore }).then(answered),
+      progress: () => ask('cache-progress', isMaintenanceProgress).then(answered),
+    })
   return withStoppedCache(context, ({ cache, maxBytes }) =>
     work({
       stats: async () => idleCacheStatus(cache.stats(), maxBytes),
       begin: async (chore) => cache.begin(chore),
-      progress: async () => cache.progress() ?? nodeStopped(),
+      progress: async () => answered(cache.progress()),
     }),
   )
 }
@@ -77,9 +71,4 @@ export async function withStoppedCache<T>(context: Context, work: (stopped: Stop
       await cache.stop()
     }
   })
-}
-
-/** Reports that the node has stopped since the first query. */
-function nodeStopped(): never {
-  throw noNode()
 }

@@ -4,8 +4,6 @@ import { ifThere } from '../base/files/if-there.ts'
 import type { Terminal } from './terminal/terminal.ts'
 import { isProgram } from './wrappers/programs-in-path.ts'
 
-type Environment = Readonly<Record<string, string | undefined>>
-
 /** The two names of one command. `hg` is also Mercurial's. */
 export type CommandName = 'hg' | 'hybridgrid'
 
@@ -17,14 +15,14 @@ export interface HgPrograms {
   readonly other: string | undefined
 }
 
-export function hgPrograms(env: Environment): HgPrograms {
+export function hgPrograms(env: NodeJS.ProcessEnv): HgPrograms {
   const programs = programsNamed('hg', env)
   const other = programs.find((program) => !isOurs(program))
   return { oursIsFirst: programs[0] !== other, other }
 }
 
 /** The name that messages use: `hg`, unless it starts another program or only `hybridgrid` is installed. */
-export function commandName(env: Environment): CommandName {
+export function commandName(env: NodeJS.ProcessEnv): CommandName {
   const { oursIsFirst, other } = hgPrograms(env)
   if (oursIsFirst) return 'hg'
   return other !== undefined || programsNamed('hybridgrid', env).length > 0 ? 'hybridgrid' : 'hg'
@@ -52,7 +50,7 @@ export function namingTerminal(
 }
 
 /** All programs of that name, in PATH order. */
-export function programsNamed(name: string, env: Environment): readonly string[] {
+export function programsNamed(name: string, env: NodeJS.ProcessEnv): readonly string[] {
   const files = process.platform === 'win32' ? [`${name}.exe`, `${name}.bat`, `${name}.cmd`] : [name]
   const folders = (env.PATH ?? '').split(delimiter).filter((folder) => folder !== '')
   return folders.flatMap((folder) => files.map((file) => resolve(folder, file))).filter(isProgram)

@@ -2,6 +2,7 @@ import type { Clock } from '../base/clock.ts'
 import type { Random } from '../base/random.ts'
 import type { AskAgent } from './agent-client.ts'
 import type { ExitCode } from './exit-codes.ts'
+import { type Paint, paintFor } from './terminal/paint.ts'
 import type { Terminal } from './terminal/terminal.ts'
 
 /** One flag of a command. */
@@ -34,7 +35,8 @@ export interface Command {
   /** Whether stdout has text that is not ours, such as a compiler's messages, in which `hg` must not be renamed. */
   readonly verbatim?: true
   readonly flags: readonly Flag[]
-  run(call: CommandCall, context: Context): Promise<ExitCode>
+  /** A command that succeeds need not return an exit code. */
+  run(call: CommandCall, context: Context): Promise<ExitCode> | Promise<void>
 }
 
 /** Commands by the heading under which the help lists them. */
@@ -56,7 +58,7 @@ export interface Context {
   readonly terminal: Terminal
   readonly ask: AskAgent
   readonly stateDirectory: string
-  readonly env: Readonly<Record<string, string | undefined>>
+  readonly env: NodeJS.ProcessEnv
   readonly cwd: string
   readonly clock: Clock
   readonly random: Random
@@ -64,11 +66,21 @@ export interface Context {
   readonly interrupted: AbortSignal
 }
 
-export const JSON_FLAG: Flag = { name: 'json', shape: 'switch', usage: '--json', help: 'print JSON' }
-export const HELP_FLAG: Flag = {
-  name: 'help',
-  shape: 'switch',
-  usage: '--help, -h',
-  short: 'h',
-  help: 'print this help',
+/** Describes a flag by its usage: `--yes`, `--lines N` or `--follow, -f`. */
+export function option(usage: string, help: string, more?: Partial<Pick<Flag, 'shape' | 'hidden'>>): Flag {
+  const [, name = '', short, value] = /^--([\w-]+)(?:, -(\w)|( .+))?$/.exec(usage) ?? []
+  return { name, shape: value ? 'value' : 'switch', usage, help, ...(short && { short }), ...more }
+}
+
+export const JSON_FLAG = option('--json', 'print JSON')
+export const HELP_FLAG = option('--help, -h', 'print this help')
+
+/** Prints `data` with `--json`, and otherwise the text for people. */
+export function printResult(
+  { terminal, env }: Context,
+  flags: CommandCall['flags'],
+  data: unknown,
+  text: (paint: Paint) => string,
+): void {
+  terminal.out(flags.json === true ? `${JSON.stringify(data)}\n` : text(paintFor(terminal.columns, env)))
 }

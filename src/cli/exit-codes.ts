@@ -3,6 +3,7 @@ import { errnoOf, HybridgridError, messageOf } from '../base/errors.ts'
 import { SettingsError } from '../node/settings/settings-error.ts'
 import { PLAIN } from './terminal/paint.ts'
 import type { Terminal } from './terminal/terminal.ts'
+
 /** Exit codes of `hg`. `hgbuild` exits with the command's code, or with a shell's if the command cannot be run. */
 export const EXIT = {
   ok: 0,
@@ -35,6 +36,12 @@ export class CommandError extends HybridgridError<CommandFailure> {
 /** The error for a command that needs a running node. */
 export function noNode(): CommandError {
   return new CommandError(EXIT.noNode, 'no node is running on this machine', 'start one with `hg node start`')
+}
+
+/** The answer to a query that needs a running node. Throws `noNode()` if there was none. */
+export function answered<T>(answer: T | undefined): T {
+  if (answer === undefined) throw noNode()
+  return answer
 }
 
 /** Prints an error with its hint and returns the exit code. Unexpected errors also get a stack trace. */

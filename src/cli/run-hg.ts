@@ -44,7 +44,7 @@ export async function runHg(
     }
     const isVerbatim = call.flags.json === true || found.command.verbatim === true
     const own = { ...context, terminal: isVerbatim ? terminal : namingTerminal(terminal, name, ['out', 'raw']) }
-    const exit = await withDeferredNode(context, () => found.command.run(call, own))
+    const exit = await withDeferredNode(context, async () => (await found.command.run(call, own)) ?? EXIT.ok)
     await warnAboutOtherVersion({ ...context, terminal }, found.command)
     return exit
   } catch (error) {

@@ -1,6 +1,6 @@
 import type { GapState } from '../shipping/toolchain-gaps.ts'
 import { isGapList, type ToolchainGap } from '../status/toolchain-listing.ts'
-import type { AskAgent } from './agent-client.ts'
+import { type AskAgent, askList } from './agent-client.ts'
 import { counted, listed } from './terminal/wording.ts'
 
 /** Why some peers cannot use this machine's compiler, and what would change that. */
@@ -45,8 +45,8 @@ const STATES: readonly GapState[] = [...AFTER_BUILDS, 'does-not-fetch', 'not-off
 const WANTED_WORKERS = ['no-toolchain', 'toolchain-in-transit', 'peers-busy']
 
 /** The peers that lack a compiler of this machine's builds. */
-export async function toolchainGapsOf(ask: AskAgent): Promise<readonly ToolchainGap[]> {
-  return (await ask('toolchain-gaps', isGapList).catch(() => undefined)) ?? []
+export function toolchainGapsOf(ask: AskAgent): Promise<readonly ToolchainGap[]> {
+  return askList(ask, 'toolchain-gaps', isGapList)
 }
 
 /** One hint for each state that peers are in. */

@@ -10,7 +10,7 @@ import { cachesCommands } from './cache-commands.ts'
 export interface BuildCommand {
   readonly words: readonly string[]
   readonly cwd: string
-  readonly env: Readonly<Record<string, string | undefined>>
+  readonly env: NodeJS.ProcessEnv
 }
 
 /** What the node is told when a build begins. */

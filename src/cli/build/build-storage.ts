@@ -11,7 +11,7 @@ import { storageNotices, unfinishedUploads } from '../storage-notices.ts'
 export interface EndedBuild {
   readonly build: string
   readonly cwd: string
-  readonly env: Readonly<Record<string, string | undefined>>
+  readonly env: NodeJS.ProcessEnv
   /** When it began, by `clock.now`. */
   readonly begun: number
   /** False after a signal, and for a single compile, which the storage must not delay. */

@@ -7,19 +7,14 @@ import { countedReason, splitByCause } from '../../status/reasons.ts'
 import { type BuildSummary, isBuildSummary } from '../../status/snapshot.ts'
 import { isUnreachedList } from '../../status/unreached.ts'
 import { type BuildChecks, isBuildChecks } from '../../status/verification.ts'
-import type { AskAgent } from '../agent-client.ts'
-import { compatibleLines } from '../cc/compatible-lines.ts'
-import { incrementalLines } from '../cc/incremental-lines.ts'
+import { type AskAgent, askList, isLines } from '../agent-client.ts'
 import { seenLibraryLine } from '../cc/preloaded-library.ts'
-import { thinLtoLines } from '../cc/thin-lto-hint.ts'
-import { faultyNotice } from '../faulty-notice.ts'
-import { lostDuringBuild } from '../lost-notices.ts'
-import { meshNews } from '../mesh-news.ts'
+import { compatibleLines, thinLtoLines } from '../cc/summary-lines.ts'
+import { faultyNotice, lostDuringBuild } from '../peer-notices.ts'
 import { shippingLines } from '../shipping-hints.ts'
 import { counted, elapsed } from '../terminal/wording.ts'
-import { allCoresLines } from './all-cores-hint.ts'
 import { type MissedCompilesInit, missedCompiles } from './missed-compiles.ts'
-import { SUMMARY_ADVICE } from './summary-advice.ts'
+import { allCoresLines, SUMMARY_ADVICE } from './summary-advice.ts'
 
 export const NODE_RESTARTED = 'the node restarted during the build, so only the compiles since then are counted'
 
@@ -98,34 +93,32 @@ export async function printSummary(
   searched: MissedCompilesInit | undefined,
 ): Promise<BuildSummary | undefined> {
   const counts = await ask('build-summary', isBuildSummary, { build }).catch(() => undefined)
+  if (counts === undefined) return void report(NODE_STOPPED)
+  const reportAll = (lines: readonly (string | undefined)[]) => {
+    for (const line of lines) if (line !== undefined) report(line)
+  }
   // Other commands explain new objects: a hit restores them, and a Fortran compiler writes them.
-  const isEmpty = counts?.compiles === 0 && !counts.linksCached && !counts.probes && !counts.commands && !counts.unsplit
+  const isEmpty = counts.compiles === 0 && !counts.linksCached && !counts.probes && !counts.commands && !counts.unsplit
   const bypassed = isEmpty && searched ? await whyBypassed(ask, build, counts, searched) : undefined
-  for (const line of counts?.compiles ? await incrementalLines(ask) : []) report(line)
-  if (counts === undefined) report(NODE_STOPPED)
-  else report(bypassed ?? summaryLine(counts, ms))
-  const mayPreload = searched !== undefined && counts?.localReasons['environment']
-  const preloaded = mayPreload ? await seenLibraryLine(ask, build, searched) : undefined
-  if (preloaded !== undefined) report(preloaded)
-  const sharing = counts?.sharing && currentAdvice(counts.sharing)
+  if (counts.compiles > 0) reportAll(await askList(ask, 'incremental-notices', isLines))
+  report(bypassed ?? summaryLine(counts, ms))
+  if (searched && counts.localReasons['environment']) reportAll([await seenLibraryLine(ask, build, searched)])
+  const sharing = counts.sharing && currentAdvice(counts.sharing)
   if (sharing?.isTemporary) report(`the same files were already compiled in other directories. ${sharing.remedy}`)
-  else if (counts?.sharing?.needsRecipe)
+  else if (counts.sharing?.needsRecipe)
     report(`the same files were already compiled in other directories; ${SUMMARY_ADVICE['share-cache']}`)
-  if (counts?.compatible)
+  if (counts.compatible)
     report(
       `${counted(counts.compatible, 'object')} from compatible compilers: valid, but not byte-equal to a local build`,
     )
-  for (const peer of counts?.lost ?? []) report(lostDuringBuild(peer))
-  const missed = counts && (await missedPeers(ask, counts))
-  if (missed !== undefined) report(missed)
-  for (const line of counts === undefined ? [] : await meshNews(ask)) report(line)
-  const shipping = counts === undefined ? [] : await shippingLines(ask, counts.localReasons)
+  reportAll([...(counts.lost ?? []).map(lostDuringBuild), await missedPeers(ask, counts)])
+  reportAll(await askList(ask, 'mesh-news', isLines))
+  const shipping = await shippingLines(ask, counts.localReasons)
   // Sending the compiler keeps the objects byte-equal, so that advice comes first.
-  const hints =
-    counts === undefined ? shipping : [...shipping, ...(await compatibleLines(ask, build, counts, shipping))]
-  for (const line of [...hints, ...(await thinLtoLines(ask, counts ?? {}, ms))]) report(line)
-  for (const line of await allCoresLines(ask, counts ?? {})) report(line)
-  for (const line of counts === undefined ? [] : await checkResults(ask, build)) report(line)
+  reportAll([...shipping, ...(await compatibleLines(ask, build, counts, shipping))])
+  reportAll(await thinLtoLines(ask, counts, ms))
+  reportAll(await allCoresLines(ask, counts))
+  reportAll(await checkResults(ask, build))
   return counts
 }
 
@@ -138,7 +131,7 @@ async function whyBypassed(
 ): Promise<string | undefined> {
   const hint = missedCompiles(searched)
   if (hint === undefined || !links) return hint
-  const jobs = (await ask('jobs', isJobList, { last: JOBS_LISTED_MAX }).catch(() => undefined)) ?? []
+  const jobs = await askList(ask, 'jobs', isJobList, { last: JOBS_LISTED_MAX })
   const linked = jobs.filter((job) => job.build === build && job.link).map(({ subject }) => subject)
   return missedCompiles({ ...searched, linked })
 }
@@ -146,8 +139,7 @@ async function whyBypassed(
 /** A hint for a build that found no peers although members are nearby. */
 export async function missedPeers(ask: AskAgent, { localReasons }: BuildSummary): Promise<string | undefined> {
   if ((localReasons['no-peers'] ?? 0) === 0) return undefined
-  const unreached = await ask('unreached-peers', isUnreachedList).catch(() => undefined)
-  const [first] = (unreached ?? []).filter((peer) => !isNotJoined(peer))
+  const [first] = (await askList(ask, 'unreached-peers', isUnreachedList)).filter((peer) => !isNotJoined(peer))
   if (first?.reason === 'not-there') return first.problem
   return first && `${first.name ?? first.address} cannot join the mesh: ${SUMMARY_ADVICE['see-peers']}`
 }

@@ -5,7 +5,6 @@ import { ifThere } from '../../base/files/if-there.ts'
 import { agentFolders } from '../../base/launcher/agent-connection.ts'
 import { STATE_NAME } from '../../base/launcher/record-constants.ts'
 import { canObserve } from '../../observer/can-observe.ts'
-import type { Environment } from '../wrappers/build-environment.ts'
 import type { LauncherProgram } from '../wrappers/launcher-program.ts'
 
 export interface CacheCommandsInit {
@@ -17,7 +16,7 @@ export interface CacheCommandsInit {
 }
 
 /** Whether a build asks for `--cache-commands`. */
-export function cachesCommands(env: Environment): boolean {
+export function cachesCommands(env: NodeJS.ProcessEnv): boolean {
   return parseSwitch(env['HG_CACHE_COMMANDS']) === true
 }
 

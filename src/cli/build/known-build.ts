@@ -11,8 +11,7 @@ import { nodeCommand } from '../nodes/detach.ts'
 import { AUTOMATIC_NODE_FLAGS } from '../nodes/ensure-node.ts'
 import { configFile } from '../nodes/settings-files.ts'
 import { packageFolder } from '../package-folder.ts'
-import type { Environment, RoutedBuild } from '../wrappers/build-environment.ts'
-import { namedCompilers } from '../wrappers/build-environment.ts'
+import { namedCompilers, type RoutedBuild } from '../wrappers/build-environment.ts'
 import { buildTools, SHELL, shellLoader } from '../wrappers/build-tools.ts'
 import { isOtherTree } from '../wrappers/cmake-launcher.ts'
 import { isOneCompile, isWrappedName } from '../wrappers/compiler-commands.ts'
@@ -70,7 +69,7 @@ export function environmentDigest(env: readonly string[]): string {
 }
 
 /** `NAME=value` for each variable that is set, and `NAME` for the others. */
-export function assignments(env: Environment): readonly string[] {
+export function assignments(env: NodeJS.ProcessEnv): readonly string[] {
   return Object.entries(env).map(([name, value]) => (value === undefined ? name : `${name}=${value}`))
 }
 
@@ -95,7 +94,7 @@ export interface StartedBuild {
   readonly argv: readonly string[]
   readonly cwd: string
   /** The environment that `hgbuild` was called with. */
-  readonly env: Environment
+  readonly env: NodeJS.ProcessEnv
   readonly routed: RoutedBuild
   readonly stateDirectory: string
   /** In milliseconds since 1970. */
@@ -154,7 +153,7 @@ const programFile = join(packageFolder, 'dist/hgbuild.js')
 /** A file modified this recently could change again without getting a new timestamp. */
 const SETTLED_MS = 1_000
 
-function changesOf(before: Environment, after: Environment): readonly string[] {
+function changesOf(before: NodeJS.ProcessEnv, after: NodeJS.ProcessEnv): readonly string[] {
   const names = new Set([...Object.keys(before), ...Object.keys(after)])
   return [...names].flatMap((name) => {
     const value = after[name]

@@ -50,7 +50,7 @@ export class ProgressLine {
 const ROWS_MIN = 5
 
 /** Whether to show a progress line. Not for commands that draw on the terminal, such as `make menuconfig`. */
-export function showsProgress(command: readonly string[], env: Readonly<Record<string, string | undefined>>): boolean {
+export function showsProgress(command: readonly string[], env: NodeJS.ProcessEnv): boolean {
   const isBuilder = /^(?:[gb]?make|mingw32-make|ninja|samu|cmake|meson|scons)$/.test(programName(command[0] ?? ''))
   return (
     isBuilder && !isOff(env.HG_PROGRESS) && env.HG_QUIET === undefined && !command.some((word) => /config/.test(word))

@@ -14,7 +14,7 @@ export type Ending =
 
 export interface CommandRun {
   readonly words: readonly string[]
-  readonly env: Readonly<Record<string, string | undefined>>
+  readonly env: NodeJS.ProcessEnv
   /** `argv[0]`; defaults to the program's name. */
   readonly calledAs?: string
   /** Descriptors beyond stdio that the command inherits. */

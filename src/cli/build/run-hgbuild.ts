@@ -60,7 +60,7 @@ export interface HgbuildComponents {
 
 export interface HgbuildInit extends TargetInit {
   readonly argv: readonly string[]
-  readonly env: Readonly<Record<string, string | undefined>>
+  readonly env: NodeJS.ProcessEnv
   readonly cwd: string
   readonly stateDirectory: string
   /** Undefined if the launcher has not been built. */

@@ -1,3 +1,7 @@
+import { fields, flag } from '../../base/data/shape.ts'
+import type { BuildSummary } from '../../status/snapshot.ts'
+import type { AskAgent } from '../agent-client.ts'
+
 /** What a build's summary advises. The tests follow each piece by its name. */
 export const SUMMARY_ADVICE = {
   'prefix-compiler': (variable: string, compiler: string) =>
@@ -14,3 +18,19 @@ export const SUMMARY_ADVICE = {
     'compiling and linking with `-flto=thin` would use all cores, though the program’s size and speed may change',
   'see-peers': '`hg peers` shows why',
 } as const
+
+const isShowAnswer = fields({ isNew: flag })
+
+/** Whether a hint is yet to be shown. A running node says so only once. */
+export async function isNewHint(ask: AskAgent, hint: string): Promise<boolean> {
+  return (await ask('show-hint', isShowAnswer, { hint }).catch(() => undefined))?.isNew === true
+}
+
+/** The hint for a long build that compiled one file at a time on this machine. */
+export async function allCoresLines(
+  ask: AskAgent,
+  { leftCoresIdle }: Pick<BuildSummary, 'leftCoresIdle'>,
+): Promise<readonly string[]> {
+  if (!leftCoresIdle || !(await isNewHint(ask, 'all-cores'))) return []
+  return [`this build compiled one file at a time; ${SUMMARY_ADVICE['all-cores']}`]
+}

@@ -1,11 +1,12 @@
 import { isWorkerList, type WorkerStatus } from '../../status/snapshot.ts'
+import { askList } from '../agent-client.ts'
 import type { CheckContext, Diagnosis } from '../doctor/diagnosis.ts'
 import { listed } from '../terminal/wording.ts'
 import { compatibleHints, probesAt, probesOf, withdrawalHint } from './compatible-hints.ts'
 
 /** Reports on the peers that can help only with a compatible compiler. */
 export async function checkCompatible({ ask, settings }: CheckContext): Promise<readonly Diagnosis[]> {
-  const workers = (await ask('peers', isWorkerList).catch(() => undefined)) ?? []
+  const workers = await askList(ask, 'peers', isWorkerList)
   const self = workers.find((worker) => worker.self)
   if (self === undefined) return []
   const listing = await probesOf(ask)

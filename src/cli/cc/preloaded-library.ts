@@ -6,7 +6,7 @@ import { PRELOAD_VARIABLE } from '../../base/launcher/launcher-constants.ts'
 import { baseName } from '../../base/paths/file-name.ts'
 import { isJobList } from '../../status/job-listing.ts'
 import { refusedPreload } from '../../tools/cc/calls/refused-environment.ts'
-import type { AskAgent } from '../agent-client.ts'
+import { type AskAgent, askList } from '../agent-client.ts'
 import { SUMMARY_ADVICE } from '../build/summary-advice.ts'
 import type { BuildCommand } from '../wrappers/build-environment.ts'
 
@@ -20,7 +20,7 @@ export async function seenLibraryLine(
   build: string,
   { env }: Pick<BuildCommand, 'env'>,
 ): Promise<string | undefined> {
-  const jobs = (await ask('jobs', isJobList, { last: JOBS_SEARCHED }).catch(() => undefined)) ?? []
+  const jobs = await askList(ask, 'jobs', isJobList, { last: JOBS_SEARCHED })
   const seen = jobs.find((job) => job.build === build && job.library !== undefined)?.library
   return lineAbout('this build', seen ?? inheritedLibrary(env))
 }

@@ -13,8 +13,8 @@ import { DistrustedPeers } from '../../scheduler/peers/distrusted-peers.ts'
 import { restrictProducers } from '../../scheduler/peers/provenance.ts'
 import { isArchiveProgress } from '../../status/storage-listing.ts'
 import { withStoppedCache } from '../cache-access.ts'
-import { type Command, type CommandCall, type Context, JSON_FLAG } from '../command.ts'
-import { CommandError, EXIT, noNode } from '../exit-codes.ts'
+import { type Command, type CommandCall, type Context, JSON_FLAG, option, printResult } from '../command.ts'
+import { answered, CommandError, EXIT } from '../exit-codes.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'
 import { byteSize, counted } from '../terminal/wording.ts'
 
@@ -23,25 +23,13 @@ export const cacheExport: Command = {
   summary: 'write the cached results to one file, for a CI system to keep',
   notes: 'Results that never leave this machine, such as links and those of local-only projects, are left out.',
   argument: 'FILE',
-  flags: [
-    {
-      name: 'used',
-      shape: 'switch',
-      usage: '--used',
-      help: 'only results that were used or made since this job’s import',
-    },
-    JSON_FLAG,
-  ],
+  flags: [option('--used', 'only results that were used or made since this job’s import'), JSON_FLAG],
   run: async (call, context) => {
-    const { results, bytes, kept } = await runTask(
-      call.flags['used'] === true ? 'export-used' : 'export-all',
-      call,
-      context,
-    )
+    const task = call.flags['used'] === true ? 'export-used' : 'export-all'
+    const { results, bytes, kept } = await runTask(task, call, context)
     if (kept) context.terminal.err(NOTHING_TO_EXPORT)
     const summary = `${kept ? 'kept' : 'exported'} ${counted(results, 'result')} (${byteSize(bytes)})`
-    context.terminal.out(`${call.flags.json === true ? JSON.stringify({ results, bytes, kept }) : summary}\n`)
-    return EXIT.ok
+    printResult(context, call.flags, { results, bytes, kept }, () => `${summary}\n`)
   },
 }
 
@@ -55,8 +43,7 @@ export const cacheImport: Command = {
     const counts = await runTask('import', call, context)
     const skipped = Object.entries(counts.skipped).map(([why, count]) => `; skipped ${count} ${SKIPPED[why] ?? why}`)
     const summary = `imported ${counted(counts.results, 'result')} (${byteSize(counts.bytes)})${skipped.join('')}`
-    context.terminal.out(`${call.flags.json === true ? JSON.stringify(counts) : summary}\n`)
-    return EXIT.ok
+    printResult(context, call.flags, counts, () => `${summary}\n`)
   },
 }
 
@@ -82,24 +69,18 @@ async function runTask(task: ArchiveTask['task'], { argument }: CommandCall, con
       'an archive cannot be standard input or output',
       'name a file, such as hg-cache.bin',
     )
-  const request = {
-    id: random.hex(REQUEST_ID_BYTES),
-    task,
-    file: resolveUserPath(cwd, argument),
-    cwd,
-    umask: process.umask(),
-  }
-  await requireSharedPath(task === 'import' ? request.file : dirname(request.file), context)
+  const file = resolveUserPath(cwd, argument)
+  const request = { id: random.hex(REQUEST_ID_BYTES), task, file, cwd, umask: process.umask() }
+  await requireSharedPath(task === 'import' ? file : dirname(file), context)
   // The node may still have the key of an earlier job.
   const named = namedDestinations(context.env, cwd).meshKey
   const meshKey = named?.digest && Buffer.from(await readMeshKey(named.file)).toString('hex')
   let progress = await ask('cache-archive', isArchiveProgress, { ...request, meshKey })
   if (progress === undefined) return runWithoutNode(request, context)
-  while (progress?.done === undefined) {
-    if (progress === undefined) throw noNode()
+  while (progress.done === undefined) {
     if (progress.error !== undefined) throw new ArchiveError({ code: 'ARCHIVE_REFUSED' }, progress.error)
     if (interrupted.aborted) throw new CommandError(EXIT.failed, 'interrupted', 'the node finishes the work by itself')
-    progress = await ask('cache-archive', isArchiveProgress, request)
+    progress = answered(await ask('cache-archive', isArchiveProgress, request))
   }
   return progress.done
 }
@@ -133,27 +114,19 @@ async function runWithoutNode(task: ArchiveTask, context: Context): Promise<Arch
   const signatures = signatureChecks()
   return withStoppedCache(context, async (stopped) => {
     const { rules } = stopped
-    const saved = (name: StateFileName) => ({
-      clock,
-      log: silentLog,
-      rules,
-      file: stateFile(silentLog, stateDirectory, name),
-    })
+    const components = { clock, log: silentLog, rules }
+    const saved = (name: StateFileName) => ({ ...components, file: stateFile(silentLog, stateDirectory, name) })
     const distrusted = new DistrustedPeers(saved('distrusted-peers.cbor'))
     if (distrusted.isUnreadable)
       throw new CommandError(EXIT.failed, 'the list of blocked machines cannot be read', 'see `hg doctor`')
     const ignores = (author: string) => distrusted.has(author)
     const readOnly = { ...signatures, sign: () => Promise.reject(new Error('only a node signs notices')) }
-    restrictProducers(
-      rules,
-      distrusted,
-      new NoticeBoard({ ...saved('notices.cbor'), self: '', signatures: readOnly, ignores }),
-    )
+    const notices = new NoticeBoard({ ...saved('notices.cbor'), self: '', signatures: readOnly, ignores })
+    restrictProducers(rules, distrusted, notices)
     const packs = stoppedPacks(context, stopped, settings.name)
-    return runArchiveTask({ ...stopped, meshKey, signatures, markedKeys, packs }, task, interrupted).catch(
-      (error: unknown) => {
-        throw interrupted.aborted ? new CommandError(EXIT.failed, 'interrupted', 'run it again') : error
-      },
-    )
+    const parts = { ...stopped, meshKey, signatures, markedKeys, packs }
+    return runArchiveTask(parts, task, interrupted).catch((error: unknown) => {
+      throw interrupted.aborted ? new CommandError(EXIT.failed, 'interrupted', 'run it again') : error
+    })
   })
 }

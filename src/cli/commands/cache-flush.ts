@@ -3,8 +3,8 @@ import { stateFile } from '../../base/state/state-files.ts'
 import { decodeUnsent } from '../../cache/remote/unsent-uploads.ts'
 import { namedDestinations } from '../../execution/privacy/named-destinations.ts'
 import { wholeNumber } from '../../node/settings/setting-kinds.ts'
-import { isPostponedUploads } from '../../status/storage-listing.ts'
-import type { Command, Context } from '../command.ts'
+import { isPostponedUploads, type StorageStatus } from '../../status/storage-listing.ts'
+import { type Command, type Context, option } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { flushStorage, isRefused } from '../flush-storage.ts'
 import { ensureNode } from '../nodes/ensure-node.ts'
@@ -19,24 +19,14 @@ export const cacheFlush: Command = {
   words: ['cache', 'flush'],
   summary: 'wait until the results are uploaded to the storage of --cache-remote',
   notes: 'If the variable CI is set, `hgbuild` does this itself.',
-  flags: [
-    {
-      name: 'timeout',
-      shape: 'value',
-      usage: '--timeout SECONDS',
-      help: `give up after this long (default: ${TIMEOUT_SECONDS})`,
-    },
-  ],
+  flags: [option('--timeout SECONDS', `give up after this long (default: ${TIMEOUT_SECONDS})`)],
   run: async ({ flags }, context) => {
     const { ask, terminal, interrupted } = context
     const seconds = numberFlag('timeout', flags['timeout'], wholeNumber(1, 86_400)) ?? TIMEOUT_SECONDS
     const named = namedDestinations(context.env, context.cwd)
     await startNodeIfNeeded(context)
-    const status = await flushStorage(context, {
-      named,
-      timeoutMs: 1000 * seconds,
-      givesUp: (now) => interrupted.aborted || isRefused(now),
-    })
+    const givesUp = (now: StorageStatus) => interrupted.aborted || isRefused(now)
+    const status = await flushStorage(context, { named, timeoutMs: 1000 * seconds, givesUp })
     if (status?.mode === 'read-write' && (status.pending > 0 || !status.isSettled)) {
       const [notice] = storageNotices(status, 0)
       const problem = [unfinishedUploads(status), ...(notice ? [notice.problem] : [])].join(': ')
@@ -49,12 +39,10 @@ export const cacheFlush: Command = {
     }
     if (!status || status.mode === 'read-only') {
       const why = status === undefined ? 'no node is running' : 'the node has no storage to write to'
-      terminal.err(`nothing to upload: ${why}\n`)
-      return EXIT.ok
+      return terminal.err(`nothing to upload: ${why}\n`)
     }
     const lost = status.dropped === 0 ? '' : `; ${counted(status.dropped, 'earlier one')} had failed`
     terminal.err(`all uploads to ${status.url} are done${lost}\n`)
-    return EXIT.ok
   },
 }
 

@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs'
 import { ifThere } from '../../base/files/if-there.ts'
 import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import type { SharingSetup } from '../../tools/definition.ts'
-import type { Command } from '../command.ts'
+import { type Command, option } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 
 export const cacheShare: Command = {
@@ -11,14 +11,7 @@ export const cacheShare: Command = {
   notes: 'DIR is the build directory or the checkout; by default the current directory. No file is changed.',
   argument: '[DIR]',
   verbatim: true,
-  flags: [
-    {
-      name: 'dependency',
-      shape: 'repeated',
-      usage: '--dependency DIR',
-      help: 'another directory whose path differs between colleagues',
-    },
-  ],
+  flags: [option('--dependency DIR', 'another directory whose path differs between colleagues', { shape: 'repeated' })],
   run: async ({ argument = '.', flags }, { cwd, env, terminal }) => {
     const { TOOLS } = await import('../../tools/registry.ts')
     const directory = (name: unknown) => {
@@ -39,7 +32,6 @@ export const cacheShare: Command = {
         'name the build directory, or see “A team” in docs/recipes.md for other build systems',
       )
     terminal.out(setups.flatMap(sectionsOf).join('\n'))
-    return EXIT.ok
   },
 }
 

@@ -2,9 +2,9 @@ import { pause } from '../../base/async/repeat.ts'
 import type { MaintenanceProgress, MaintenanceTask } from '../../cache/store/cache-maintenance.ts'
 import type { CacheStatus } from '../../status/cache-listing.ts'
 import { type CacheAccess, withCache } from '../cache-access.ts'
-import { type Command, type Context, JSON_FLAG } from '../command.ts'
+import { type Command, type Context, JSON_FLAG, printResult } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
-import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
+import { type Paint, PLAIN } from '../terminal/paint.ts'
 import { factTable } from '../terminal/text-table.ts'
 import { byteSize, counted } from '../terminal/wording.ts'
 
@@ -17,9 +17,7 @@ export const cacheStats: Command = {
   flags: [JSON_FLAG],
   run: async ({ flags }, context) => {
     const status = await withCache(context, (cache) => cache.stats())
-    const paint = paintFor(context.terminal.columns, context.env)
-    context.terminal.out(flags.json === true ? `${JSON.stringify(status)}\n` : cacheTable(status, paint))
-    return EXIT.ok
+    printResult(context, flags, status, (paint) => cacheTable(status, paint))
   },
 }
 
@@ -30,8 +28,7 @@ export const cacheVerify: Command = {
   flags: [JSON_FLAG],
   run: async ({ flags }, context) => {
     const ended = await withCache(context, (cache) => runMaintenance(cache, 'verify', context))
-    context.terminal.out(flags.json === true ? jsonOf(ended) : verifySummary(ended))
-    return EXIT.ok
+    printResult(context, flags, countsOf(ended), () => verifySummary(ended))
   },
 }
 
@@ -43,8 +40,7 @@ export const cacheClear: Command = {
   flags: [JSON_FLAG],
   run: async ({ flags }, context) => {
     const ended = await withCache(context, (cache) => runMaintenance(cache, 'clear', context))
-    context.terminal.out(flags.json === true ? jsonOf(ended) : clearSummary(ended))
-    return EXIT.ok
+    printResult(context, flags, countsOf(ended), () => clearSummary(ended))
   },
 }
 
@@ -80,8 +76,8 @@ function clearSummary({ total, removed, removedBytes }: MaintenanceProgress): st
   return `removed ${counted(removed, 'file')} (${byteSize(removedBytes)})${stayed}\n`
 }
 
-function jsonOf({ chore, total, removed, removedBytes }: MaintenanceProgress): string {
-  return `${JSON.stringify({ chore, total, removed, removedBytes })}\n`
+function countsOf({ chore, total, removed, removedBytes }: MaintenanceProgress): object {
+  return { chore, total, removed, removedBytes }
 }
 
 /** Runs a maintenance task to completion, after waiting for any other that is in progress. */
@@ -94,13 +90,12 @@ async function runMaintenance(
   const isMine = () => progress.chore === chore
   while (progress.running || !isMine()) {
     await pause(clock, POLL_MS, interrupted)
-    if (interrupted.aborted) {
+    if (interrupted.aborted)
       throw new CommandError(
         EXIT.failed,
         `interrupted after ${progress.done} of ${progress.total} files`,
         'run it again',
       )
-    }
     progress = isMine() ? await cache.progress() : await cache.begin(chore)
   }
   return progress

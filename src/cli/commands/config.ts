@@ -7,7 +7,7 @@ import { parseValue, resolveSettings, settingNamed, sourceOf } from '../../node/
 import { SettingsError } from '../../node/settings/settings-error.ts'
 import { NAMED_SETTINGS, SETTINGS } from '../../node/settings/settings-table.ts'
 import { OPTED_IN } from '../cc/compatible-hints.ts'
-import { type Command, type Context, JSON_FLAG } from '../command.ts'
+import { type Command, type Context, JSON_FLAG, printResult } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { nodeSettings, settingsSources, settingsWarnings } from '../nodes/node-settings.ts'
 import { isRunningSettings } from '../nodes/settings-answers.ts'
@@ -33,7 +33,6 @@ export const configSet: Command = {
     context.terminal.out(`set ${setting.key} to ${shown(setting, value)} in ${configFile(context.stateDirectory)}\n`)
     if (setting === SETTINGS.compatible && value === true) context.terminal.err(OPTED_IN)
     if (isValid) await apply(context, setting.key)
-    return EXIT.ok
   },
 }
 
@@ -50,7 +49,6 @@ export const configUnset: Command = {
     if (isChanged) context.terminal.out(`removed ${key} from ${path}\n`)
     else context.terminal.out(`${settingNamed(key)[1].key} is not set in ${path}\n`)
     if (isValid && NAMED_SETTINGS.some(([, setting]) => setting.key === key)) await apply(context, key)
-    return EXIT.ok
   },
 }
 
@@ -64,7 +62,6 @@ export const configGet: Command = {
   run: async ({ argument }, context) => {
     const [name] = settingNamed(required(argument, 'get compatible'))
     context.terminal.out(`${(await nodeSettings({}, context))[name] ?? ''}\n`)
-    return EXIT.ok
   },
 }
 
@@ -74,7 +71,7 @@ export const configList: Command = {
   verbatim: true,
   flags: [JSON_FLAG],
   run: async ({ flags }, context) => {
-    const { ask, stateDirectory, terminal } = context
+    const { ask, stateDirectory } = context
     const sources = await settingsSources({}, context)
     const values = await nodeSettings({}, context)
     const node = await ask('settings', isRunningSettings).catch(() => undefined) // The files can be listed without it.
@@ -92,9 +89,8 @@ export const configList: Command = {
       return [name, shown(setting, value), `${source}; the running node has ${shown(setting, running.value)} ${why}`]
     })
     const file = configFile(stateDirectory)
-    if (flags.json === true) terminal.out(`${JSON.stringify({ file, settings })}\n`)
-    else terminal.out(`${textTable([['NAME', 'VALUE', 'FROM'], ...rows])}\nThe settings file is ${file}\n`)
-    return EXIT.ok
+    const table = () => `${textTable([['NAME', 'VALUE', 'FROM'], ...rows])}\nThe settings file is ${file}\n`
+    printResult(context, flags, { file, settings }, table)
   },
 }
 
@@ -104,11 +100,7 @@ function required(key: string | undefined, example: string): string {
 }
 
 /** A file with errors takes only changes to the lines that it has, so that they can be corrected one by one. */
-function edit(
-  context: Context,
-  key: string,
-  value: unknown,
-): Promise<{ readonly isChanged: boolean; readonly isValid: boolean }> {
+function edit(context: Context, key: string, value: unknown): Promise<{ isChanged: boolean; isValid: boolean }> {
   const { clock, stateDirectory, terminal } = context
   const path = configFile(stateDirectory)
   const warn = (problem: string, hint: string) => terminal.err(`warning: ${problem}\n  hint: ${hint}\n`)

@@ -1,26 +1,18 @@
-import { type Command, JSON_FLAG } from '../command.ts'
+import { type Command, JSON_FLAG, option, printResult } from '../command.ts'
 import type { Finding } from '../doctor/diagnosis.ts'
 import { EXIT } from '../exit-codes.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'
-import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
+import { type Paint, PLAIN } from '../terminal/paint.ts'
 
 export const doctor: Command = {
   words: ['doctor'],
   summary: 'check this machine for problems and suggest fixes',
-  flags: [
-    JSON_FLAG,
-    {
-      name: 'report',
-      shape: 'switch',
-      usage: '--report',
-      help: 'print what a bug report needs, without keys or source code',
-    },
-  ],
+  flags: [JSON_FLAG, option('--report', 'print what a bug report needs, without keys or source code')],
   run: async ({ flags }, context) => {
     if (flags.report === true) {
       const { bugReport, bugReportText } = await import('../doctor/bug-report.ts')
       const report = await bugReport(context)
-      context.terminal.out(flags.json === true ? `${JSON.stringify({ report })}\n` : bugReportText(report))
+      printResult(context, flags, { report }, () => bugReportText(report))
       context.terminal.err(
         '\nKeys, compiler arguments and source code are left out; names of machines and files are not. Read it before you post it.\n',
       )
@@ -28,9 +20,7 @@ export const doctor: Command = {
     }
     const { runChecks } = await import('../doctor/doctor-checks.ts')
     const findings = await runChecks({ ...context, settings: await nodeSettings({}, context) })
-    const paint = paintFor(context.terminal.columns, context.env)
-    const shown = () => findings.map((finding) => shownFinding(finding, paint)).join('')
-    context.terminal.out(flags.json === true ? `${JSON.stringify({ findings })}\n` : shown())
+    printResult(context, flags, { findings }, (paint) => findings.map((each) => shownFinding(each, paint)).join(''))
     return findings.some(({ verdict }) => verdict === 'bad') ? EXIT.failed : EXIT.ok
   },
 }
@@ -38,14 +28,9 @@ export const doctor: Command = {
 /** Formats a finding as `ok   compiler: gcc 12.2.0`, followed by its hint if it has one. */
 export function shownFinding({ check, verdict, found, todo }: Finding, paint: Paint = PLAIN): string {
   const advice = todo === undefined ? '' : `     hint: ${todo}\n`
-  return `${EMPHASIS[verdict](paint)(verdict.padEnd(4))} ${paint.strong(LABELS[check] ?? check)}: ${found}\n${advice}`
+  const emphasis = verdict === 'ok' ? paint.good : paint[verdict]
+  return `${emphasis(verdict.padEnd(4))} ${paint.strong(LABELS[check] ?? check)}: ${found}\n${advice}`
 }
 
 /** `--json` keeps the released names of these checks. */
 const LABELS: Readonly<Record<string, string>> = { node: 'Node.js', agent: 'node' }
-
-const EMPHASIS: { readonly [Verdict in Finding['verdict']]: (paint: Paint) => (text: string) => string } = {
-  ok: ({ good }) => good,
-  warn: ({ warn }) => warn,
-  bad: ({ bad }) => bad,
-}

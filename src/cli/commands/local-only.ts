@@ -4,7 +4,7 @@ import { printable } from '../../base/data/printable.ts'
 import { messageOf } from '../../base/errors.ts'
 import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import { systemMarkerFiles as files, MARKER_NAME, markersOver, projectRoot } from '../../execution/privacy/marker.ts'
-import { type Command, type CommandCall, type Context, JSON_FLAG } from '../command.ts'
+import { type Command, type CommandCall, type Context, JSON_FLAG, printResult } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 
 const MARKER_TEXT = `# hybridgrid keeps everything in and below this directory on the machine that builds it.
@@ -23,7 +23,6 @@ export const localOnlyOn: Command = {
     change(marker, () => lstatSync(marker, { throwIfNoEntry: false }) ?? writeFileSync(marker, MARKER_TEXT))
     context.terminal.out(`${printable(marker)}\n`)
     context.terminal.err('this project now stays on this machine; commit the file to cover every clone\n')
-    return EXIT.ok
   },
 }
 
@@ -35,16 +34,12 @@ export const localOnlyOff: Command = {
   run: async (call, context) => {
     const folder = folderOf(call, context)
     const [nearest, outer] = markersOver(files, folder)
-    if (nearest === undefined) {
-      context.terminal.err(`${printable(folder)} is not marked local-only\n`)
-      return EXIT.ok
-    }
+    if (nearest === undefined) return context.terminal.err(`${printable(folder)} is not marked local-only\n`)
     // A marker above the project also covers others, which the user may not have in mind.
     if (dirname(nearest).length < projectRoot(files, folder).length) throw markedAbove(folder, nearest)
     change(nearest, () => (lstatSync(nearest).isDirectory() ? rmdirSync : unlinkSync)(nearest))
     context.terminal.err(`removed ${printable(nearest)}\n`)
     if (outer !== undefined) throw markedAbove(folder, outer)
-    return EXIT.ok
   },
 }
 
@@ -56,8 +51,7 @@ export const localOnlyStatus: Command = {
   run: async (call, context) => {
     const [marker = null] = markersOver(files, folderOf(call, context))
     const line = marker === null ? 'not marked local-only' : `marked local-only by ${printable(marker)}`
-    context.terminal.out(`${call.flags['json'] ? JSON.stringify({ marker }) : line}\n`)
-    return EXIT.ok
+    printResult(context, call.flags, { marker }, () => `${line}\n`)
   },
 }
 

@@ -1,10 +1,11 @@
 import { isatty } from 'node:tty'
+import { messageOf } from '../../base/errors.ts'
 import { ROTATE_ANSWER_MS } from '../../protocols/key-rotation.ts'
 import { isKnownMembers, isRotationReport } from '../../status/rotation.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
-import { type AgentError, isSilence } from '../agent-client.ts'
-import type { Command, Context } from '../command.ts'
-import { CommandError, EXIT, noNode } from '../exit-codes.ts'
+import { isSilence } from '../agent-client.ts'
+import { type Command, type Context, option } from '../command.ts'
+import { answered, CommandError, EXIT } from '../exit-codes.ts'
 import { joinableNode, untilRestarted } from '../nodes/joinable-node.ts'
 import { planRotation, planText, reportText } from '../rotation-plan.ts'
 
@@ -15,33 +16,27 @@ export const meshKeyRotate: Command = {
     'Lists the machines that would get the new key, and asks before it sends it. Whoever has the old key can join ' +
     'under any name, so exclude every machine that you do not recognize. Blocked machines are always excluded.',
   flags: [
-    {
-      name: 'except',
+    option('--except NAME', 'a machine that must not get the new key, by name or id; may be repeated', {
       shape: 'repeated',
-      usage: '--except NAME',
-      help: 'a machine that must not get the new key, by name or id; may be repeated',
-    },
-    { name: 'yes', shape: 'switch', usage: '--yes', help: 'do not ask for confirmation' },
+    }),
+    option('--yes', 'do not ask for confirmation'),
   ],
   run: async ({ flags }, context) => {
     const { terminal, clock } = context
     const { ask, file } = await joinableNode(context)
-    const status = await ask('status', isNodeStatus)
-    if (status === undefined) throw noNode()
+    const status = answered(await ask('status', isNodeStatus))
     if (status.port === 0)
       throw new CommandError(EXIT.failed, 'no other machine has the key', 'add one with `hg mesh invite`')
-    const members = await ask('known-members', isKnownMembers)
-    if (members === undefined) throw noNode()
+    const members = answered(await ask('known-members', isKnownMembers))
     const plan = planRotation(members, Array.isArray(flags.except) ? flags.except : [])
     terminal.out(planText(plan, clock.wallTime()))
     if (flags.yes !== true) await confirm(context)
 
     // By id, so that a machine that has joined since the list was shown gets nothing.
     const order = { members: plan.recipients.map(({ id }) => id), excluded: plan.excluded.map(({ id }) => id) }
-    const report = await ask('rotate-key', isRotationReport, order, 2 * ROTATE_ANSWER_MS).catch((error: unknown) => {
+    const report = await ask('rotate-key', isRotationReport, order, 2 * ROTATE_ANSWER_MS).then(answered, (error) => {
       throw isSilence(error) ? unfinished(error) : error
     })
-    if (report === undefined) throw noNode()
     if (report.own !== 'accepted') throw notRotated(report.own, file)
     terminal.out(reportText(plan, report.deliveries))
     await untilRestarted({ ...context, ask }, status)
@@ -50,7 +45,6 @@ export const meshKeyRotate: Command = {
         'machines that keep the old key still work with the excluded ones\n' +
         'also update any copy of the key, such as a CI secret, from `hg mesh key show`\n',
     )
-    return EXIT.ok
   },
 }
 
@@ -67,10 +61,10 @@ async function confirm({ terminal, interrupted }: Context): Promise<void> {
   if (!/^y/i.test(key)) throw unchanged('leave a machine out with `--except NAME`')
 }
 
-function unfinished({ message }: AgentError): CommandError {
+function unfinished(error: unknown): CommandError {
   return new CommandError(
     EXIT.failed,
-    `the rotation did not finish: ${message}; this machine and some others may have the new key already`,
+    `the rotation did not finish: ${messageOf(error)}; this machine and some others may have the new key already`,
     'start the node and run this command again; it lists the machines that then need an invitation',
   )
 }

@@ -5,7 +5,7 @@ import { printable, printableLines } from '../../base/data/printable.ts'
 import { fields, number, text } from '../../base/data/shape.ts'
 import { wholeNumber } from '../../node/settings/setting-kinds.ts'
 import { dayOf } from '../../status/history/day-counts.ts'
-import type { Command } from '../command.ts'
+import { type Command, option } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { logFile } from '../nodes/log-file.ts'
 import { numberFlag } from '../number-flag.ts'
@@ -24,8 +24,8 @@ export const nodeLogs: Command = {
   verbatim: true,
   summary: 'show the log of this machine’s node',
   flags: [
-    { name: 'lines', shape: 'value', usage: '--lines N', help: `the last N lines (default: ${LINES_SHOWN})` },
-    { name: 'follow', shape: 'switch', usage: '--follow, -f', short: 'f', help: 'keep printing new lines' },
+    option('--lines N', `the last N lines (default: ${LINES_SHOWN})`),
+    option('--follow, -f', 'keep printing new lines'),
   ],
   run: async ({ flags }, { stateDirectory, terminal, clock, env, interrupted }) => {
     const paint = paintFor(terminal.columns, env)
@@ -46,7 +46,6 @@ export const nodeLogs: Command = {
       at += complete.length
       for (const line of linesOf(complete)) terminal.out(`${shownLine(line, paint)}\n`)
     }
-    return EXIT.ok
   },
 }
 

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs'
 import { ifThere } from '../../base/files/if-there.ts'
 import type { AskAgent } from '../agent-client.ts'
 import type { Command } from '../command.ts'
-import { CommandError, EXIT, noNode } from '../exit-codes.ts'
+import { answered, CommandError, EXIT } from '../exit-codes.ts'
 import { notStarted } from '../nodes/detach.ts'
 import { logFile } from '../nodes/log-file.ts'
 import { type FrozenStatus, isFrozenStatus } from '../nodes/other-version.ts'
@@ -18,8 +18,7 @@ export const nodeRestart: Command = {
   notes: 'The node keeps its options and environment, and stays in its terminal, in the background or in its service.',
   flags: [],
   run: async (_call, { ask, clock, terminal, interrupted }) => {
-    const before = await ask('status', isFrozenStatus)
-    if (before === undefined) throw noNode()
+    const before = answered(await ask('status', isFrozenStatus))
     const log = logFile(before.home)
     const logStart = ifThere(() => statSync(log).size) ?? 0
     const { problem } = (await ask('restart', isRestartAnswer)) ?? {}
@@ -33,7 +32,7 @@ export const nodeRestart: Command = {
       if (!status?.httpPort || status.startedAt === before.startedAt) continue
       terminal.err(`node ${status.name} has restarted, with version ${status.version}\n`)
       for (const line of await takenPorts(ask, status)) terminal.err(`  ${line}\n`)
-      return EXIT.ok
+      return
     }
     throw notStarted(`node ${before.name} has not started again`, undefined, log, logStart)
   },

@@ -1,6 +1,6 @@
 import { newerDirectoryFormat, refuseNewerFormat } from '../../node/settings/stored-formats.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
-import type { Command, Context } from '../command.ts'
+import { type Command, type Context, option } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { startDetached } from '../nodes/detach.ts'
 import { leaveStarter } from '../nodes/leave-starter.ts'
@@ -17,21 +17,14 @@ export const nodeStart: Command = {
     'environment (HG_SLOTS=4, HG_MDNS=off). The command line overrides the environment, which overrides the file.\n' +
     'HG_HOME sets the state directory. To run several nodes on one machine, give each its own.',
   flags: [
-    {
-      name: 'detach',
-      shape: 'switch',
-      usage: '--detach',
-      help: 'run in the background; returns once the node is ready',
-    },
-    {
-      name: 'trust-network',
-      shape: 'switch',
-      usage: '--trust-network',
-      help: 'for ten minutes, form a mesh without a code with the other new machines on this network that use this option',
-    },
-    { name: 'background', shape: 'switch', usage: '--background', help: 'used internally by --detach', hidden: true },
-    { name: 'by-hand', shape: 'switch', usage: '--by-hand', help: 'used internally by --detach', hidden: true },
-    { name: 'restarted', shape: 'switch', usage: '--restarted', help: 'used by `hg node restart`', hidden: true },
+    option('--detach', 'run in the background; returns once the node is ready'),
+    option(
+      '--trust-network',
+      'for ten minutes, form a mesh without a code with the other new machines on this network that use this option',
+    ),
+    option('--background', 'used internally by --detach', { hidden: true }),
+    option('--by-hand', 'used internally by --detach', { hidden: true }),
+    option('--restarted', 'used by `hg node restart`', { hidden: true }),
     ...SETTING_FLAGS,
   ],
   run: async ({ flags, words }, context) => {

@@ -1,10 +1,10 @@
 import { unavailableLabel } from '../../status/machine-jobs.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
-import { type Command, JSON_FLAG } from '../command.ts'
-import { EXIT, noNode } from '../exit-codes.ts'
+import { type Command, JSON_FLAG, printResult } from '../command.ts'
+import { answered } from '../exit-codes.ts'
 import { type FrozenStatus, isFrozenStatus } from '../nodes/other-version.ts'
 import { type LinkedStatus, pageLink, withToken } from '../nodes/page-link.ts'
-import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
+import { type Paint, PLAIN } from '../terminal/paint.ts'
 import { factTable, type TableCell } from '../terminal/text-table.ts'
 import { counted, dayAndTime, duration } from '../terminal/wording.ts'
 
@@ -12,16 +12,12 @@ export const nodeStatusCommand: Command = {
   words: ['node', 'status'],
   summary: 'show this machine’s node',
   flags: [JSON_FLAG],
-  run: async ({ flags }, { ask, clock, env, terminal }) => {
-    const status = await ask('status', isFrozenStatus)
-    if (status === undefined) throw noNode()
-    const paint = paintFor(terminal.columns, env)
-    const table = () =>
-      isNodeStatus(status)
-        ? statusTable(withToken(status), clock.wallTime(), paint)
-        : factTable(frozenFacts(status, clock.wallTime()), paint)
-    terminal.out(flags.json === true ? `${JSON.stringify(status)}\n` : table())
-    return EXIT.ok
+  run: async ({ flags }, context) => {
+    const status = answered(await context.ask('status', isFrozenStatus))
+    const now = context.clock.wallTime()
+    printResult(context, flags, status, (paint) =>
+      isNodeStatus(status) ? statusTable(withToken(status), now, paint) : factTable(frozenFacts(status, now), paint),
+    )
   },
 }
 

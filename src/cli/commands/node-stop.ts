@@ -19,22 +19,27 @@ export const nodeStop: Command = {
   notes: 'Your next `hgbuild` starts it again. To stop compiling for other machines, use `hg pause`.',
   flags: [],
   run: async (_call, context) => {
-    const wasDeferred = cancelDeferredNode(context)
-    let ended: string | undefined
-    for (;;) {
-      const status = await withRetries(context, () => context.ask('status', isFrozenStatus))
-      const pid = status?.pid ?? (await startingNode(context))
-      if (pid === undefined) break
-      ended = await endNode(context, pid, status)
-      if (status !== undefined) break
-      // That process may have been `--detach` and have spawned the node already, so look again.
-    }
-    if (ended === undefined && !wasDeferred) throw noNode()
-    context.terminal.err(
-      ended === undefined ? 'the last build needed no node, so none is running\n' : `${ended} has ended\n`,
-    )
-    return EXIT.ok
+    if (!(await stopNode(context))) throw noNode()
   },
+}
+
+/** Stops the node of this state directory. False if there is none. */
+export async function stopNode(context: Context): Promise<boolean> {
+  const wasDeferred = cancelDeferredNode(context)
+  let ended: string | undefined
+  for (;;) {
+    const status = await withRetries(context, () => context.ask('status', isFrozenStatus))
+    const pid = status?.pid ?? (await startingNode(context))
+    if (pid === undefined) break
+    ended = await endNode(context, pid, status)
+    if (status !== undefined) break
+    // That process may have been `--detach` and have spawned the node already, so look again.
+  }
+  if (ended === undefined && !wasDeferred) return false
+  context.terminal.err(
+    ended === undefined ? 'the last build needed no node, so none is running\n' : `${ended} has ended\n`,
+  )
+  return true
 }
 
 /** Stops the node and waits for it to exit. Returns its description for messages. */
@@ -55,17 +60,13 @@ async function endNode(context: Context, pid: number, status: FrozenStatus | und
 }
 
 /** Retries a query while the node is running but not answering. */
-async function withRetries<T>(
-  { clock, terminal, interrupted }: Pick<Context, 'clock' | 'terminal' | 'interrupted'>,
-  ask: () => Promise<T>,
-): Promise<T> {
+async function withRetries<T>({ clock, terminal, interrupted }: Context, ask: () => Promise<T>): Promise<T> {
   const until = clock.now() + TIMEOUT_MS
   for (let isReported = false; ; isReported = true) {
     try {
       return await ask()
     } catch (error) {
-      const isBusy = isSilence(error)
-      if (!isBusy || interrupted.aborted || clock.now() >= until) throw error
+      if (!isSilence(error) || interrupted.aborted || clock.now() >= until) throw error
       if (!isReported) terminal.err('the node is not responding; retrying\n')
       await clock.sleep(POLL_MS)
     }

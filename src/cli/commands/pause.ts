@@ -24,7 +24,6 @@ export const pause: Command = {
     await setPause(context, { until })
     const end = until === null ? 'you run `hg resume`' : dayAndTime(until, now)
     context.terminal.err(`paused until ${end}; your own builds still use the mesh\n`)
-    return EXIT.ok
   },
 }
 
@@ -38,7 +37,6 @@ export const resume: Command = {
     const label = status && unavailableLabel(status)
     const but = label === undefined ? '' : `, but this machine takes no work while it is ${label}`
     context.terminal.err(`resumed${status === undefined ? ', but no node is running' : but}\n`)
-    return EXIT.ok
   },
 }
 

@@ -2,7 +2,7 @@ import { printable } from '../../base/data/printable.ts'
 import { fields, text } from '../../base/data/shape.ts'
 import { isPeerMatches } from '../../status/distrust-listing.ts'
 import type { Command, CommandCall, Context } from '../command.ts'
-import { CommandError, EXIT, noNode } from '../exit-codes.ts'
+import { answered, CommandError, EXIT } from '../exit-codes.ts'
 
 export const peerBlock: Command = {
   words: ['peer', 'block'],
@@ -13,7 +13,6 @@ export const peerBlock: Command = {
   run: async (call, context) => {
     const name = await changePeer('block', call, context)
     context.terminal.out(`blocked ${name}; do a clean build to replace the objects that it has already produced\n`)
-    return EXIT.ok
   },
 }
 
@@ -25,7 +24,6 @@ export const peerUnblock: Command = {
   flags: [],
   run: async (call, context) => {
     context.terminal.out(`unblocked ${await changePeer('unblock', call, context)}\n`)
-    return EXIT.ok
   },
 }
 
@@ -42,8 +40,7 @@ async function changePeer(verb: keyof typeof NO_MATCH, { argument }: CommandCall
   if (argument === undefined) {
     throw new CommandError(EXIT.usage, 'no machine was named', `name one, as in \`hg peer ${verb} pi\``)
   }
-  const matches = await ask(`${verb}-peer`, isAnswer, { peer: argument })
-  if (matches === undefined) throw noNode()
+  const matches = answered(await ask(`${verb}-peer`, isAnswer, { peer: argument }))
   if (isNotSaved(matches))
     throw new CommandError(EXIT.failed, `the change was not saved: ${matches.notSaved}`, 'see `hg doctor`')
   const [match, ...others] = matches

@@ -3,15 +3,15 @@ import { pause } from '../../base/async/repeat.ts'
 import { printable, printableLines } from '../../base/data/printable.ts'
 import { GATHERING_MAX_MS } from '../../base/limits/idle-limits.ts'
 import { type DistrustStatus, isDistrustList } from '../../status/distrust-listing.ts'
+import { isLostList } from '../../status/lost-listing.ts'
 import { unavailableLabel } from '../../status/machine-jobs.ts'
 import { notJoined } from '../../status/not-joined.ts'
 import { isWorkerList, type WorkerStatus } from '../../status/snapshot.ts'
-import { isUnreachedList, type UnreachedPeer } from '../../status/unreached.ts'
-import { identifyCompilers, isAnything } from '../agent-client.ts'
-import { type Command, JSON_FLAG } from '../command.ts'
-import { EXIT, noNode } from '../exit-codes.ts'
-import { peerArgument } from '../faulty-notice.ts'
-import { askLost, lostNotice } from '../lost-notices.ts'
+import { isUnreachedList } from '../../status/unreached.ts'
+import { askList, identifyCompilers, isAnything } from '../agent-client.ts'
+import { type Command, JSON_FLAG, option } from '../command.ts'
+import { answered } from '../exit-codes.ts'
+import { lostNotice, type PeerNotice, peerArgument } from '../peer-notices.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { type TableCell, textTable } from '../terminal/text-table.ts'
 import { textWidth } from '../terminal/text-width.ts'
@@ -25,21 +25,17 @@ const CLEAR = '\u001b[2J\u001b[H'
 export const peers: Command = {
   words: ['peers'],
   summary: 'list the machines of the mesh, and those nearby that have not joined',
-  flags: [
-    JSON_FLAG,
-    { name: 'watch', shape: 'switch', usage: '--watch', help: 'keep updating until you press Ctrl-C' },
-  ],
+  flags: [JSON_FLAG, option('--watch', 'keep updating until you press Ctrl-C')],
   run: async ({ flags }, { ask, clock, env, terminal, interrupted }) => {
     const paint = paintFor(terminal.columns, env)
     const show = async () => {
-      const members = await ask('peers', isWorkerList)
-      if (members === undefined) throw noNode()
-      const unreached = (await ask('nearby-peers', isUnreachedList).catch(() => undefined)) ?? []
+      const members = answered(await ask('peers', isWorkerList))
+      const unreached = await askList(ask, 'nearby-peers', isUnreachedList)
       const workers = [...members, ...notJoined(unreached)]
-      const distrusted = (await ask('distrusted-peers', isDistrustList).catch(() => undefined)) ?? []
-      const lost = await askLost(ask)
+      const distrusted = await askList(ask, 'distrusted-peers', isDistrustList)
+      const lost = await askList(ask, 'lost-peers', isLostList)
       if (flags.json === true) return `${JSON.stringify({ peers: workers, unreached, distrusted, lost })}\n`
-      const losses = lost.map((peer) => ({ ...lostNotice(peer, clock.wallTime()), reason: 'lost' }))
+      const losses = lost.map((peer) => lostNotice(peer, clock.wallTime()))
       return `${peersTable(workers, terminal.columns, paint)}${distrustedLines(distrusted, paint)}${unreachedLines([...losses, ...unreached], paint)}`
     }
     const clears = flags.watch === true && flags.json !== true && terminal.columns !== undefined
@@ -54,7 +50,6 @@ export const peers: Command = {
       terminal.out(shown)
       if (flags.watch === true) await pause(clock, WATCH_MS, interrupted)
     } while (flags.watch === true && !interrupted.aborted)
-    return EXIT.ok
   },
 }
 
@@ -72,10 +67,7 @@ function distrustedLines(distrusted: readonly DistrustStatus[], paint: Paint): s
 }
 
 /** Lists the nodes that are lost or have not joined. An office may have many of the latter, so those with one hint share it. */
-function unreachedLines(
-  unreached: readonly Pick<UnreachedPeer, 'reason' | 'problem' | 'hint'>[],
-  paint: Paint,
-): string {
+function unreachedLines(unreached: readonly PeerNotice[], paint: Paint): string {
   const groups = Map.groupBy(unreached, (peer) => (peer.reason === 'other-key' ? peer.hint : peer))
   return [...groups.values()]
     .map(

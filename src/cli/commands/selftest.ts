@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import type { NodeStatus } from '../../status/snapshot.ts'
 import { isAnything } from '../agent-client.ts'
-import { type Command, type CommandCall, type Context, JSON_FLAG } from '../command.ts'
+import { type Command, type CommandCall, type Context, JSON_FLAG, option } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { ensureNode } from '../nodes/ensure-node.ts'
 import { hasEnded } from '../nodes/processes.ts'
@@ -21,19 +21,9 @@ export const selftest: Command = {
   summary: 'test that every peer is found and compiles correctly for this machine',
   flags: [
     JSON_FLAG,
-    { name: 'markdown', shape: 'switch', usage: '--markdown', help: 'print Markdown, for an issue or a wiki' },
-    {
-      name: 'compiler',
-      shape: 'value',
-      usage: '--compiler NAME',
-      help: 'the C compiler to test (default: cc, else gcc or clang)',
-    },
-    {
-      name: 'project',
-      shape: 'value',
-      usage: '--project DIR',
-      help: 'also time COMMAND in copies of DIR, three times each with and without hgbuild',
-    },
+    option('--markdown', 'print Markdown, for an issue or a wiki'),
+    option('--compiler NAME', 'the C compiler to test (default: cc, else gcc or clang)'),
+    option('--project DIR', 'also time COMMAND in copies of DIR, three times each with and without hgbuild'),
   ],
   trailing: 'COMMAND',
   notes: `Prints one column per peer, and for each failed check the reason and what to do. Exits with 1 if a check fails or there is no peer. If no node runs on this machine, one is started for the test. A peer that has only another clang is tested as with \`hgbuild --compatible\`, so programs that it compiled run on this machine.

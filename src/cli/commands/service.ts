@@ -1,23 +1,18 @@
 import { existsSync } from 'node:fs'
 import { namesFile, type StorageEnvironment, storageEnvironment } from '../../cache/remote/storage-environment.ts'
 import { keyLocation } from '../../node/settings/key-location.ts'
-import { type Command, type Context, type Flag, JSON_FLAG } from '../command.ts'
+import { type Command, type Context, JSON_FLAG, option, printResult } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { otherOwner } from '../nodes/directory-owner.ts'
 import { aloneNotice } from '../nodes/invitation-notices.ts'
 import { nodeSettings, SETTING_FLAGS } from '../nodes/node-settings.ts'
 import { closedToOthers, nodeProgram } from '../service/node-program.ts'
-import { localServicePlan, registerService, removeService, serviceState, startService } from '../service/service.ts'
+import { localServicePlan, registerService, removeService, runSteps, serviceState } from '../service/service.ts'
 import type { ServicePlan } from '../service/service-plan.ts'
 import { textTable } from '../terminal/text-table.ts'
-import { endNode } from './uninstall.ts'
+import { stopNode } from './node-stop.ts'
 
-const SYSTEM_FLAG: Flag = {
-  name: 'system',
-  shape: 'switch',
-  usage: '--system',
-  help: 'use a system-wide service instead of a per-user one; needs root',
-}
+const SYSTEM_FLAG = option('--system', 'use a system-wide service instead of a per-user one; needs root')
 
 export const serviceInstall: Command = {
   words: ['service', 'install'],
@@ -38,24 +33,18 @@ export const serviceInstall: Command = {
       )
     }
     const { meshKey, cacheRemote } = await nodeSettings(flags, context) // Report invalid settings now rather than in the service's log.
-    const { command, variables } = nodeProgram(
-      words.filter((word) => word !== '--system'),
-      context,
-    )
+    const args = words.filter((word) => word !== '--system')
+    const { command, variables } = nodeProgram(args, context)
     if (scope === 'system') refuseClosed([process.execPath, command[1] ?? ''])
     const secrets = cacheRemote === undefined ? undefined : serviceStorage(context, scope)
-    await registerService(
-      plan,
-      { command, variables: { ...variables, ...plan.variables }, ...(secrets && { secrets }) },
-      context,
-    )
-    if (scope === 'user') await endNode(context)
-    await startService(plan, context)
+    const program = { command, variables: { ...variables, ...plan.variables }, ...(secrets && { secrets }) }
+    await registerService(plan, program, context)
+    if (scope === 'user') await stopNode(context) // It may have been started by hand.
+    await runSteps(plan.start, context)
     terminal.err(`the node starts with the machine from now on (${plan.file})\n${plan.notice ?? ''}`)
     if (secrets !== undefined) terminal.err(keptStorageNotice(secrets, plan.variablesFile))
     const { hasMembers } = keyLocation(plan.variables.HG_HOME ?? context.stateDirectory, { meshKey })
     if (!hasMembers) terminal.err(aloneNotice(scope === 'system' ? 'sudo hg' : 'hg'))
-    return EXIT.ok
   },
 }
 
@@ -66,9 +55,8 @@ export const serviceRemove: Command = {
   run: async ({ flags }, context) => {
     const plan = planFor(flags, context)
     const isRemoved = await removeService(plan, context)
-    if (isRemoved && plan.isActive === undefined) await endNode(context) // The service manager has lost track of it.
+    if (isRemoved && plan.isActive === undefined) await stopNode(context) // The service manager has lost track of it.
     context.terminal.err(isRemoved ? 'the service is removed\n' : 'no service is installed\n')
-    return EXIT.ok
   },
 }
 
@@ -83,8 +71,7 @@ export const serviceStatus: Command = {
       ['running', state.active ? 'yes' : 'no'],
       ['description', state.file],
     ]
-    context.terminal.out(flags.json === true ? `${JSON.stringify(state)}\n` : textTable(rows))
-    return EXIT.ok
+    printResult(context, flags, state, () => textTable(rows))
   },
 }
 

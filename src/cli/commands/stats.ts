@@ -3,9 +3,9 @@ import { firstDayOf } from '../../status/history/day-counts.ts'
 import { isStats, type Stats } from '../../status/job-listing.ts'
 import { briefMiss, briefReason, splitByCause } from '../../status/reasons.ts'
 import { sortedByCount } from '../build/build-summary.ts'
-import { type Command, JSON_FLAG } from '../command.ts'
-import { EXIT, noNode } from '../exit-codes.ts'
-import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
+import { type Command, JSON_FLAG, option, printResult } from '../command.ts'
+import { answered } from '../exit-codes.ts'
+import { type Paint, PLAIN } from '../terminal/paint.ts'
 import { type TableCell, textTable } from '../terminal/text-table.ts'
 import { elapsed } from '../terminal/wording.ts'
 
@@ -13,22 +13,20 @@ export const statsCommand: Command = {
   words: ['stats'],
   summary: 'show where compiles ran, the time saved, and the work done for others',
   flags: [
-    { name: 'today', shape: 'switch', usage: '--today', help: 'only today' },
-    { name: 'week', shape: 'switch', usage: '--week', help: 'the last seven days' },
-    { name: 'all', shape: 'switch', usage: '--all', help: 'since hybridgrid was installed' },
+    option('--today', 'only today'),
+    option('--week', 'the last seven days'),
+    option('--all', 'since hybridgrid was installed'),
     JSON_FLAG,
   ],
-  run: async ({ flags }, { ask, clock, env, terminal }) => {
+  run: async ({ flags }, context) => {
+    const { ask, clock } = context
     const days = flags.today === true ? 1 : flags.week === true ? 7 : undefined
     const from = days === undefined ? undefined : firstDayOf(days, clock.wallTime())
-    const stats = await (days === undefined && flags.all !== true
-      ? ask('stats', isStats)
-      : ask('stats-since', isStats, { day: from ?? '' }))
-    if (stats === undefined) throw noNode()
-    terminal.out(
-      flags.json === true ? `${JSON.stringify(stats)}\n` : statsTable(stats, paintFor(terminal.columns, env)),
+    const isSinceStart = days === undefined && flags.all !== true
+    const stats = answered(
+      await (isSinceStart ? ask('stats', isStats) : ask('stats-since', isStats, { day: from ?? '' })),
     )
-    return EXIT.ok
+    printResult(context, flags, stats, (paint) => statsTable(stats, paint))
   },
 }
 
@@ -36,12 +34,8 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
   const { calls, compiles, remote, cached, links = 0, linksCached = 0, byMiss, byCache, byPeer, byReason } = stats
   const { compiles: early = 0, used = 0, vainMs = 0 } = stats.ahead ?? {}
   const { started = 0, grouped = 0, used: guessed = 0, unusedMs = 0 } = stats.lookAhead ?? {}
-  const {
-    savedCpuMs: { cache = 0, peer = 0 },
-    byClient,
-    cpuMsByClient,
-    notRepeated = {},
-  } = stats
+  const { byClient, cpuMsByClient, notRepeated = {} } = stats
+  const { cache = 0, peer = 0 } = stats.savedCpuMs
   const sum = (counts: Readonly<Record<string, number>>) => Object.values(counts).reduce((all, count) => all + count, 0)
   const work = (count: number, cpuMs = 0) => `${count} (${elapsed(cpuMs)} of CPU time)`
   const missed = sum(byMiss)

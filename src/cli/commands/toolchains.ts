@@ -13,11 +13,11 @@ import {
 import { readToolchainCache } from '../../toolchain/toolchain-cache.ts'
 import { areUnchanged } from '../../toolchain/toolchain-files.ts'
 import { identifyCompilers } from '../agent-client.ts'
-import { type Command, type Context, JSON_FLAG } from '../command.ts'
+import { type Command, type Context, JSON_FLAG, option, printResult } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'
 import { shippingHints } from '../shipping-hints.ts'
-import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
+import { type Paint, PLAIN } from '../terminal/paint.ts'
 import { textTable } from '../terminal/text-table.ts'
 import { byteSize, dayAndTime } from '../terminal/wording.ts'
 
@@ -25,21 +25,14 @@ export const toolchains: Command = {
   words: ['toolchains'],
   summary: 'list this machine’s compilers and those fetched from peers',
   notes: 'A removed compiler is fetched again if a peer has built with it in the last half hour, or when it next does.',
-  flags: [
-    JSON_FLAG,
-    { name: 'remove', shape: 'value', usage: '--remove ID', help: 'remove a fetched compiler, or `all` of them' },
-  ],
+  flags: [JSON_FLAG, option('--remove ID', 'remove a fetched compiler, or `all` of them')],
   run: async ({ flags }, context) => {
-    const { terminal, clock, env } = context
     if (typeof flags.remove === 'string') {
       const removed = await remove(flags.remove, context)
-      terminal.out(flags.json === true ? `${JSON.stringify({ removed })}\n` : removedLines(removed))
-      return EXIT.ok
+      return printResult(context, flags, { removed }, () => removedLines(removed))
     }
     const listing = await toolchainListing(context)
-    const paint = paintFor(terminal.columns, env)
-    terminal.out(flags.json === true ? `${JSON.stringify(listing)}\n` : listingText(listing, clock.wallTime(), paint))
-    return EXIT.ok
+    printResult(context, flags, listing, (paint) => listingText(listing, context.clock.wallTime(), paint))
   },
 }
 

@@ -3,7 +3,7 @@ import { ACTIVITY_SPAN_MS } from '../../base/limits/limits.ts'
 import { isMeshActivity } from '../../status/activity.ts'
 import { isWorkerList } from '../../status/snapshot.ts'
 import type { Command } from '../command.ts'
-import { CommandError, EXIT, noNode } from '../exit-codes.ts'
+import { answered, CommandError, EXIT } from '../exit-codes.ts'
 import { paintFor } from '../terminal/paint.ts'
 import { lastBuild, type TopView, topScreen } from '../terminal/top-screen.ts'
 
@@ -25,9 +25,8 @@ export const top: Command = {
     }
     const look = async (before?: TopView): Promise<TopView> => {
       const now = clock.wallTime()
-      const nodes = await ask('peers', isWorkerList)
-      const activity = await ask('activity', isMeshActivity, { since: before?.now ?? now - ACTIVITY_SPAN_MS })
-      if (nodes === undefined || activity === undefined) throw noNode()
+      const nodes = answered(await ask('peers', isWorkerList))
+      const activity = answered(await ask('activity', isMeshActivity, { since: before?.now ?? now - ACTIVITY_SPAN_MS }))
       return { now, nodes, activity, last: lastBuild(activity, before?.last) }
     }
     const first = await look() // Before switching screens, so that an error stays visible.
@@ -48,6 +47,5 @@ export const top: Command = {
       stopListening?.()
       terminal.raw?.(LEAVE)
     }
-    return EXIT.ok
   },
 }

@@ -5,14 +5,14 @@ import { ifThere } from '../../base/files/if-there.ts'
 import { userHome } from '../../base/state/state-folder.ts'
 import { databaseHome } from '../../base/system/user-home.ts'
 import { belongings, runtimeFolders } from '../belongings.ts'
-import type { Command, Context } from '../command.ts'
+import { type Command, type Context, option } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { installedFolder } from '../package-folder.ts'
 import { nodeProgram } from '../service/node-program.ts'
 import { localServicePlan, removeService } from '../service/service.ts'
 import type { ServicePlan } from '../service/service-plan.ts'
 import { textTable } from '../terminal/text-table.ts'
-import { nodeStop } from './node-stop.ts'
+import { stopNode } from './node-stop.ts'
 
 export const uninstall: Command = {
   words: ['uninstall'],
@@ -20,14 +20,7 @@ export const uninstall: Command = {
   notes:
     'Stops the node and removes this user’s state, cache, mesh key and other files outside the package.\n' +
     'It then says how to remove the package itself.',
-  flags: [
-    {
-      name: 'yes',
-      shape: 'switch',
-      usage: '--yes',
-      help: 'remove the files; without this option they are only listed',
-    },
-  ],
+  flags: [option('--yes', 'remove the files; without this option they are only listed')],
   run: async ({ flags }, context) => {
     const { terminal, stateDirectory, env } = context
     const isSure = flags.yes === true
@@ -45,13 +38,12 @@ export const uninstall: Command = {
     if (own === undefined && service !== undefined && existsSync(service.file)) left.push(service.file)
     for (const path of left) terminal.err(`${path} stays, because a node with another HG_HOME may need it\n`)
     if (!isSure) {
-      terminal.err(
+      return terminal.err(
         found.length === 0 ? 'nothing is left to remove\n' : 'run `hg uninstall --yes` to remove all of this\n',
       )
-      return EXIT.ok
     }
     if (own !== undefined) await removeService(own, context)
-    await endNode(context)
+    await stopNode(context)
     const failures = found.flatMap(({ path }) => remove(path))
     // This fails while other nodes have files there.
     for (const folder of runtimeFolders(env, userId)) ifThere(() => rmdirSync(folder))
@@ -60,7 +52,6 @@ export const uninstall: Command = {
     terminal.err(
       'build directories that name `hgbuild` as their compiler launcher must then be configured without it\n',
     )
-    return EXIT.ok
   },
 }
 
@@ -69,15 +60,6 @@ function isServiceOf({ file, description }: ServicePlan, context: Context): bool
   const homeIn = (text: Buffer) => /\bHG_HOME[=<].*/.exec(text.toString())?.[0]
   const installed = ifThere(() => readFileSync(file))
   return installed !== undefined && homeIn(installed) === homeIn(description(nodeProgram([], context)))
-}
-
-/** Stops the node of this state directory, if one is running. */
-export async function endNode(context: Context): Promise<void> {
-  try {
-    await nodeStop.run({ flags: {}, words: [] }, context)
-  } catch (error) {
-    if (!(error instanceof CommandError && error.reason.exit === EXIT.noNode)) throw error
-  }
 }
 
 function remove(path: string): readonly string[] {

@@ -1,12 +1,11 @@
-import { relative, sep } from 'node:path'
+import { isAbsolute, relative, resolve, sep } from 'node:path'
 import { plainDiagnostics } from '../../action/plain-diagnostics.ts'
 import { printable, printableLines } from '../../base/data/printable.ts'
 import { nullable } from '../../base/data/shape.ts'
 import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import { type AheadMessageStatus, isAheadNews } from '../../status/ahead-status.ts'
 import type { Command } from '../command.ts'
-import { compilerMessages, relativizePaths } from '../compiler-messages.ts'
-import { CommandError, EXIT, noNode } from '../exit-codes.ts'
+import { answered, CommandError, EXIT } from '../exit-codes.ts'
 import { counted } from '../terminal/wording.ts'
 
 export const watch: Command = {
@@ -21,8 +20,7 @@ export const watch: Command = {
     const view = new View(folder, cwd)
     let last: number | undefined
     while (!interrupted.aborted) {
-      const news = await ask('ahead-words', nullable(isAheadNews), { after: last })
-      if (news === undefined) throw noNode()
+      const news = answered(await ask('ahead-words', nullable(isAheadNews), { after: last }))
       if (news === null) {
         const hint =
           'it needs Linux or macOS, and a node that was not started with `--ahead off` (HG_AHEAD, or `ahead` in config.toml)'
@@ -36,7 +34,6 @@ export const watch: Command = {
         if (err !== '') terminal.err(`hg watch: ${printable(err)}\n`)
       }
     }
-    return EXIT.ok
   },
 }
 
@@ -95,3 +92,48 @@ export class View {
     return path === this.#folder || path.startsWith(this.#folder.endsWith(sep) ? this.#folder : `${this.#folder}${sep}`)
   }
 }
+
+/** One compiler error or warning, with its context lines. */
+interface CompilerMessage {
+  /** Identifies duplicates: an error in a header is reported once for each source that includes it. */
+  readonly key: string
+  readonly kind: 'error' | 'warning' | 'other'
+  readonly text: string
+}
+
+/** Splits uncoloured compiler output into individual diagnostics. */
+export function compilerMessages(output: string): readonly CompilerMessage[] {
+  const messages: CompilerMessage[] = []
+  let lines: string[] = []
+  let main: RegExpExecArray | undefined
+  const end = () => {
+    if (lines.length === 0) return
+    const kind = main?.[1]?.endsWith('error') ? 'error' : main === undefined ? 'other' : 'warning'
+    messages.push({ key: main?.[0] ?? lines.join('\n'), kind, text: `${lines.join('\n')}\n` })
+    lines = []
+    main = undefined
+  }
+  for (const line of output.replace(/\n$/, '').split('\n')) {
+    const found = MAIN.exec(line) ?? undefined
+    // Context lines precede their diagnostic, so a context line or a second main line ends the current one.
+    if (main !== undefined && (found !== undefined || WHERE.test(line))) end()
+    main ??= found
+    lines.push(line)
+  }
+  end()
+  return messages
+}
+
+const MAIN = /^[^\s:][^:\n]*:\d+:(?:\d+:)? (fatal error|error|warning): .*$/
+const WHERE = /^(?:In file included from |[^\s:][^:\n]*: (?:In|At) )/
+
+/** Rewrites the file names in diagnostics, which are relative to `cwd`, to be relative to `folder`. */
+export function relativizePaths(text: string, cwd: string, folder: string): string {
+  if (cwd === folder) return text
+  return text.replace(NAMED, (match, before: string | undefined, path: string) =>
+    isAbsolute(path) ? match : `${before ?? ''}${relative(folder, resolve(cwd, path))}`,
+  )
+}
+
+/** Matches a file name before a line number or before context such as "In function". */
+const NAMED = /^(In file included from |\s+from )?([^\s:][^:\n]*)(?=:(?:\d| (?:In|At) ))/gm

@@ -187,10 +187,7 @@ const PATTERNS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
 ]
 
 /** Returns a function that removes secrets from a text, and shortens the user's home directories to `~`. */
-export function redactor(
-  env: Readonly<Record<string, string | undefined>>,
-  homes: readonly string[],
-): (text: string) => string {
+export function redactor(env: NodeJS.ProcessEnv, homes: readonly string[]): (text: string) => string {
   const secrets = Object.entries(env).flatMap(([name, value = '']) =>
     SECRET_NAME.test(name) && value.length >= SECRET_MIN_LENGTH ? [[value, REMOVED] as const] : [],
   )

@@ -17,15 +17,15 @@ import { isNodeStatus, isWorkerList } from '../../status/snapshot.ts'
 import { isFaultyList } from '../../status/verification.ts'
 import type { ToolCheck } from '../../tools/definition.ts'
 import { TOOLS } from '../../tools/registry.ts'
-import { type AskAgent, identifyCompilers, isSilence } from '../agent-client.ts'
+import { type AskAgent, askList, identifyCompilers, isSilence } from '../agent-client.ts'
 import { checkCompatible } from '../cc/compatible-check.ts'
 import { checkScanner } from '../cc/scanner-check.ts'
 import { hgPrograms, programsNamed } from '../command-name.ts'
 import { currentFolder } from '../current-folder.ts'
-import { faultyNotice } from '../faulty-notice.ts'
 import { settingsWarnings } from '../nodes/node-settings.ts'
 import { isFrozen, isFrozenStatus, isUsable, otherVersionNotice } from '../nodes/other-version.ts'
 import { launcherFile, nativeRemedy, packageFolder, packageVersion } from '../package-folder.ts'
+import { faultyNotice } from '../peer-notices.ts'
 import { byteSize, counted } from '../terminal/wording.ts'
 import { launcherProgram } from '../wrappers/launcher-program.ts'
 import type { Check, CheckContext, Diagnosis, Finding } from './diagnosis.ts'
@@ -100,7 +100,7 @@ async function checkCompiler({ env, ask }: CheckContext): Promise<Diagnosis> {
     const version = await firstLineOf(name, ['--version'], env)
     if (version === undefined) continue
     await identifyCompilers(ask)
-    const [trouble, ...others] = (await ask('unidentified-compilers', isUnidentifiedList).catch(() => undefined)) ?? []
+    const [trouble, ...others] = await askList(ask, 'unidentified-compilers', isUnidentifiedList)
     if (trouble === undefined) return ok(`${name} is ${version}`)
     const more = others.length === 0 ? '' : ` (and ${counted(others.length, 'other')})`
     return warn(
@@ -234,7 +234,7 @@ async function checkCommand({ env }: Pick<CheckContext, 'env'>): Promise<readonl
 
 /** Reports the compiles that failed on a peer and then succeeded locally. */
 async function checkPeerFailures({ ask }: Pick<CheckContext, 'ask'>): Promise<readonly Diagnosis[]> {
-  const failures = (await ask('peer-failures', isPeerFailureList).catch(() => undefined)) ?? []
+  const failures = await askList(ask, 'peer-failures', isPeerFailureList)
   return failures.map(({ peer, compiler, count, source, message }) => ({
     verdict: 'warn',
     found: printable(
@@ -246,7 +246,7 @@ async function checkPeerFailures({ ask }: Pick<CheckContext, 'ask'>): Promise<re
 
 /** Reports each peer that has given a wrong result. */
 async function checkQuarantine({ ask }: CheckContext): Promise<readonly Diagnosis[]> {
-  const faulty = (await ask('faulty-peers', isFaultyList).catch(() => undefined)) ?? []
+  const faulty = await askList(ask, 'faulty-peers', isFaultyList)
   return faulty.map(faultyNotice).map(({ problem, hint }) => ({ verdict: 'warn', found: problem, todo: hint }))
 }
 

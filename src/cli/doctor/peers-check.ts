@@ -1,19 +1,20 @@
-import { systemClock } from '../../base/clock.ts'
 import { hasContainerNetwork } from '../../base/system/in-container.ts'
+import { isLostList } from '../../status/lost-listing.ts'
 import { isWorkerList } from '../../status/snapshot.ts'
 import { isUnreachedList } from '../../status/unreached.ts'
-import { askLost, lostNotice } from '../lost-notices.ts'
+import { askList } from '../agent-client.ts'
+import { lostNotice } from '../peer-notices.ts'
 import { counted } from '../terminal/wording.ts'
 import type { CheckContext, Diagnosis } from './diagnosis.ts'
 import { DOCTOR_ADVICE } from './doctor-advice.ts'
 
 /** Triggers discovery and checks that the node can connect to every peer that it finds. */
-export async function checkPeers({ ask, settings }: CheckContext): Promise<readonly Diagnosis[]> {
+export async function checkPeers({ ask, clock, settings }: CheckContext): Promise<readonly Diagnosis[]> {
   const unreached = await ask('look-for-peers', isUnreachedList).catch(() => undefined)
   const workers = await ask('peers', isWorkerList).catch(() => undefined)
   if (workers === undefined) return [{ verdict: 'ok', found: 'not checked, because no node is running' }]
   const others = workers.length - 1
-  const losses = (await askLost(ask)).map((peer) => ({ ...lostNotice(peer, systemClock.wallTime()), reason: 'lost' }))
+  const losses = (await askList(ask, 'lost-peers', isLostList)).map((peer) => lostNotice(peer, clock.wallTime()))
   const troubles = [...losses, ...(unreached ?? [])].map(({ reason, problem, hint }): Diagnosis => {
     // A separate mesh on the same network is not a problem.
     const isTheirs = reason === 'other-key' && others > 0

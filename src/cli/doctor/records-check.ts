@@ -8,6 +8,7 @@ import {
   type RecordFailure,
   type RecordName,
 } from '../../execution/privacy/record-failure.ts'
+import { askList } from '../agent-client.ts'
 import type { CheckContext, Diagnosis } from './diagnosis.ts'
 import { DOCTOR_ADVICE } from './doctor-advice.ts'
 
@@ -32,7 +33,7 @@ export async function checkRecords({
   ask,
   stateDirectory,
 }: Pick<CheckContext, 'ask' | 'stateDirectory'>): Promise<readonly Diagnosis[]> {
-  const failures = (await ask('record-failures', isRecordFailureList).catch(() => undefined)) ?? []
+  const failures = await askList(ask, 'record-failures', isRecordFailureList)
   return RECORD_NAMES.flatMap((name) => {
     const path = join(stateDirectory, name)
     const failure = failures.find(({ file }) => file === name)

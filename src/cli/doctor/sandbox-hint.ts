@@ -12,7 +12,7 @@ export interface SandboxHintInit {
   readonly isRoot: boolean
   /** The program that creates the namespaces. */
   readonly sandbox: string
-  readonly env: Readonly<Record<string, string | undefined>>
+  readonly env: NodeJS.ProcessEnv
 }
 
 /**

@@ -19,7 +19,7 @@ export interface DetachComponents {
 
 export interface DetachInit {
   readonly stateDirectory: string
-  readonly env: Readonly<Record<string, string | undefined>>
+  readonly env: NodeJS.ProcessEnv
   /** Arguments for `hg node start`. Relative paths are resolved against this process's working directory. */
   readonly flags: readonly string[]
   /** Called once if the node takes unusually long to start. */

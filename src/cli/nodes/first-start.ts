@@ -1,10 +1,9 @@
 import { HybridgridError } from '../../base/errors.ts'
 import { isFirstContact } from '../../status/invitation.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
-import { isAnything } from '../agent-client.ts'
+import { askList, isAnything, isLines } from '../agent-client.ts'
 import type { Context } from '../command.ts'
 import { printError } from '../exit-codes.ts'
-import { meshNews } from '../mesh-news.ts'
 import { aloneNotice, invitationNotice, TRUST_NOTICE } from './invitation-notices.ts'
 import { joinWithCode, typedCode } from './join-with-code.ts'
 import { runningNode } from './joinable-node.ts'
@@ -27,7 +26,8 @@ export async function findMembers(
   const { ask, env, terminal } = context
   const isInteractive = env.CI === undefined && (await isAtTerminal()) // A code must not end up in a job's log.
   const node = await runningNode(context)
-  if (isInteractive || isDetached) for (const line of await meshNews(ask, 'upgrade-news')) terminal.err(`  ${line}\n`)
+  if (isInteractive || isDetached)
+    for (const line of await askList(ask, 'upgrade-news', isLines)) terminal.err(`  ${line}\n`)
   if (node.hasMembers) {
     if (trustsNetwork) terminal.err(HAS_MESH)
   } else if (trustsNetwork) {

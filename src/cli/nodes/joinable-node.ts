@@ -5,7 +5,7 @@ import { keyLocation, meshKeyFile } from '../../node/settings/key-location.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { type AskAgent, agentOf } from '../agent-client.ts'
 import type { Context } from '../command.ts'
-import { CommandError, EXIT, noNode } from '../exit-codes.ts'
+import { answered, CommandError, EXIT } from '../exit-codes.ts'
 import { localServicePlan } from '../service/service.ts'
 import { startDetached, untilReady } from './detach.ts'
 import { otherOwner, ownerMarker } from './directory-owner.ts'
@@ -61,8 +61,7 @@ function systemServiceDirectory(context: Context): string | undefined {
 /** The node restarts inside its own process, so it keeps its flags, its terminal and its service manager. */
 export async function runningNode(context: Context): Promise<JoinableNode> {
   const { ask } = context
-  const setup = await ask('mesh-setup', isMeshSetup)
-  if (setup === undefined) throw noNode()
+  const setup = answered(await ask('mesh-setup', isMeshSetup))
   const connect = async (change: KeyChange) => {
     const before = await ask('status', isNodeStatus)
     const answer = await ask('change-key', isKeyChangeAnswer, change)

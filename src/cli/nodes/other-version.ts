@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts'
 import { added, fields, flag, list, number, type Shape, type Shaped, text } from '../../base/data/shape.ts'
 import { isOlder, minorRelease } from '../../base/data/versions.ts'
-import { type AskAgent, isAnything } from '../agent-client.ts'
+import { type AskAgent, askList, isAnything } from '../agent-client.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { hasEnded } from './processes.ts'
 
@@ -77,7 +77,7 @@ export async function endIdleNode(
   { pid, running, queued, leavesWhenIdle }: FrozenStatus,
 ): Promise<boolean> {
   if (running + queued > 0 || !leavesWhenIdle) return false
-  const [latest] = (await ask('jobs', isLatestJob, { last: 1 }).catch(() => undefined)) ?? [] // This query is not frozen.
+  const [latest] = await askList(ask, 'jobs', isLatestJob, { last: 1 }) // This query is not frozen.
   if (latest !== undefined && clock.wallTime() - latest.startedAt < QUIET_MS) return false
   await ask('stop', isAnything, { pid }) // With the pid, because another `hgbuild` may have replaced it by now.
   return hasEnded(clock, pid)

@@ -1,7 +1,6 @@
 import { isGroupProbes } from '../../tools/cc/grouped/probe-query.ts'
 import type { AskAgent } from '../agent-client.ts'
 import { type Cell, pass, skip } from './report.ts'
-import type { ProgramEnvironment } from './run-program.ts'
 
 /** The probes start the compiler about ten times. */
 const PROBES_MAX_MS = 60_000
@@ -9,7 +8,7 @@ const PROBES_MAX_MS = 60_000
 /** Asks the node whether a compiler may preprocess several sources in one process. Undefined if its kind never does. */
 export async function checkGroups(
   ask: AskAgent,
-  { env, ...compiler }: { readonly command: string; readonly cwd: string; readonly env: ProgramEnvironment },
+  { env, ...compiler }: { readonly command: string; readonly cwd: string; readonly env: NodeJS.ProcessEnv },
 ): Promise<Cell | undefined> {
   const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`))
   const asking = ask('group-probes', isGroupProbes, { ...compiler, env: variables }, PROBES_MAX_MS)

@@ -7,7 +7,6 @@ import { probeLinker } from '../../tools/cc/links/mach-o/linker-probe.ts'
 import { linksMachO } from '../../tools/cc/links/mach-o/mach-o-linkers.ts'
 import type { LocalCompiler } from './local-compiler.ts'
 import { type Cell, pass, skip } from './report.ts'
-import type { ProgramEnvironment } from './run-program.ts'
 
 /** A slow link's usual options. A library stands in for objects, because the driver is only asked what it would do. */
 const LINK_ARGS = ['-O3', '-flto', '-g', '-lm', '-o', 'program']
@@ -19,7 +18,7 @@ export async function checkLinkCache(
     compiler,
     directory,
     env,
-  }: { readonly compiler: LocalCompiler; readonly directory: string; readonly env: ProgramEnvironment },
+  }: { readonly compiler: LocalCompiler; readonly directory: string; readonly env: NodeJS.ProcessEnv },
   signal: AbortSignal,
 ): Promise<Cell | undefined> {
   if (!linksMachO(compiler.target, [])) return undefined

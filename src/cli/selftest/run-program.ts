@@ -4,8 +4,6 @@ import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { killGroup } from '../../base/system/child-processes.ts'
 
-export type ProgramEnvironment = Readonly<Record<string, string | undefined>>
-
 export interface ProgramResult {
   /** Null if it could not be started, or was killed. */
   readonly exitCode: number | null
@@ -16,7 +14,7 @@ export interface ProgramResult {
 
 export type RunProgram = (
   command: readonly string[],
-  options: { readonly cwd: string; readonly env: ProgramEnvironment },
+  options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv },
   signal: AbortSignal,
 ) => Promise<ProgramResult>
 

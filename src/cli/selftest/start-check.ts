@@ -2,13 +2,12 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import { type Cell, pass, skip } from './report.ts'
-import type { ProgramEnvironment } from './run-program.ts'
 import type { Workspace } from './workspace.ts'
 
 export interface StartCheckInit {
   readonly launcher: string
   readonly stateDirectory: string
-  readonly env: ProgramEnvironment
+  readonly env: NodeJS.ProcessEnv
 }
 
 /** The first build always needs Node.js, and the node learns of it a moment later. */

@@ -13,7 +13,7 @@ import { TARGET_OPTION } from '../build/target-option.ts'
 import { programCommand } from '../package-folder.ts'
 import type { LauncherProgram } from '../wrappers/launcher-program.ts'
 import type { LocalNode } from './local-node.ts'
-import type { ProgramEnvironment, ProgramResult, RunProgram } from './run-program.ts'
+import type { ProgramResult, RunProgram } from './run-program.ts'
 
 export interface WorkspaceComponents {
   readonly clock: Clock
@@ -25,7 +25,7 @@ export interface WorkspaceComponents {
 export interface WorkspaceInit {
   /** The state directory. */
   readonly stateDirectory: string
-  readonly env: ProgramEnvironment
+  readonly env: NodeJS.ProcessEnv
   readonly launcher: LauncherProgram
 }
 
@@ -61,7 +61,7 @@ export class Workspace {
   readonly directory: string
   readonly #components: WorkspaceComponents
   readonly #init: WorkspaceInit
-  readonly #env: ProgramEnvironment
+  readonly #env: NodeJS.ProcessEnv
   readonly #running = new Set<Promise<unknown>>()
 
   constructor(components: WorkspaceComponents, init: WorkspaceInit) {
@@ -84,7 +84,7 @@ export class Workspace {
   plain(
     command: readonly string[],
     signal: AbortSignal,
-    { cwd = this.directory, env = {} }: { readonly cwd?: string; readonly env?: ProgramEnvironment } = {},
+    { cwd = this.directory, env = {} }: { readonly cwd?: string; readonly env?: NodeJS.ProcessEnv } = {},
   ): Promise<ProgramResult> {
     return this.#run(command, cwd, env, signal)
   }
@@ -138,7 +138,7 @@ export class Workspace {
     await rm(this.directory, { recursive: true, force: true, maxRetries: 10 })
   }
 
-  #run(command: readonly string[], cwd: string, env: ProgramEnvironment, signal: AbortSignal): Promise<ProgramResult> {
+  #run(command: readonly string[], cwd: string, env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<ProgramResult> {
     const running = this.#components.run(command, { cwd, env: { ...this.#env, PWD: cwd, ...env } }, signal)
     this.#running.add(running)
     return running.finally(() => this.#running.delete(running))

@@ -1,5 +1,4 @@
-import { SERVICE_NAME, type ServiceProgram } from './service-program.ts'
-import { xmlText } from './xml-text.ts'
+import { SERVICE_NAME, type ServiceProgram, xmlText } from './service-program.ts'
 
 /** A property list for launchd; a daemon runs as `user`. Without a `ProcessType`, launchd throttles the job's CPU and disk use. */
 export function launchdPlist({ command, variables }: ServiceProgram, user?: string): string {

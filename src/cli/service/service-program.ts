@@ -11,3 +11,8 @@ export interface ServiceProgram {
 export const SERVICE_NAME = 'hybridgrid'
 
 export const SERVICE_ABOUT = 'Compiles C and C++ for and with the machines of the local network'
+
+/** Escapes text for XML content or attribute values. */
+export function xmlText(text: string): string {
+  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;')
+}

@@ -66,11 +66,6 @@ function replaceFile({ file, mode, content }: ServiceFile): void {
   writeFileSync(file, content, { mode, flag: 'wx' })
 }
 
-/** Starts a registered service. A node that was started by hand must be stopped first. */
-export async function startService(plan: ServicePlan, context: ServiceContext): Promise<void> {
-  await runSteps(plan.start, context)
-}
-
 /** Stops and unregisters the service. False if it was not installed. */
 export async function removeService(plan: ServicePlan, context: ServiceContext): Promise<boolean> {
   if (!existsSync(plan.file)) return false
@@ -81,14 +76,7 @@ export async function removeService(plan: ServicePlan, context: ServiceContext):
   return true
 }
 
-export interface ServiceState {
-  readonly installed: boolean
-  readonly active: boolean
-  /** The unit, property list or task definition. */
-  readonly file: string
-}
-
-export async function serviceState(plan: ServicePlan, context: ServiceContext): Promise<ServiceState> {
+export async function serviceState(plan: ServicePlan, context: ServiceContext) {
   const installed = existsSync(plan.file)
   return { installed, active: installed && (await isRunning(plan, context)), file: plan.file }
 }
@@ -99,7 +87,8 @@ async function isRunning({ isActive }: ServicePlan, { env, ask }: ServiceContext
   return status === 0 && (isActive.output?.test(stdout) ?? true)
 }
 
-async function runSteps(steps: readonly Step[], context: ServiceContext): Promise<void> {
+/** Runs commands of the service manager. Throws `CommandError` if one fails that is not optional. */
+export async function runSteps(steps: readonly Step[], context: ServiceContext): Promise<void> {
   for (const step of steps) {
     const { status, error, stderr } = await runWithRetries(step, context)
     if (status === 0 || step.otherwise === '') continue

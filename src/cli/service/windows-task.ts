@@ -1,5 +1,4 @@
-import { SERVICE_ABOUT, type ServiceProgram } from './service-program.ts'
-import { xmlText } from './xml-text.ts'
+import { SERVICE_ABOUT, type ServiceProgram, xmlText } from './service-program.ts'
 
 /**
  * A Task Scheduler definition that runs the program when `account` logs on. The program must return once the node runs in the background.
@@ -38,7 +37,7 @@ export function windowsTask(
 }
 
 /** The current user as `DOMAIN\name`. In an SSH session the domain of a local account reads WORKGROUP, which names no account. */
-export function windowsAccount(env: Readonly<Record<string, string | undefined>>): string {
+export function windowsAccount(env: NodeJS.ProcessEnv): string {
   const domain = env.USERDOMAIN === 'WORKGROUP' ? env.COMPUTERNAME : env.USERDOMAIN
   return [domain, env.USERNAME].filter(Boolean).join('\\')
 }

@@ -29,7 +29,7 @@ const COLOURED: Paint = {
 }
 
 /** Uses colours if the output is a capable terminal and NO_COLOR (no-color.org) is not set. */
-export function paintFor(columns: number | undefined, env: Readonly<Record<string, string | undefined>>): Paint {
+export function paintFor(columns: number | undefined, env: NodeJS.ProcessEnv): Paint {
   return columns === undefined || env.NO_COLOR || env.TERM === 'dumb' ? PLAIN : COLOURED
 }
 

@@ -10,11 +10,9 @@ import { type CompilersFolder, mirrorsIn } from './compilers-folder.ts'
 import { isShellSafe } from './compilers-root.ts'
 import { findProgram } from './programs-in-path.ts'
 
-export type Environment = Readonly<Record<string, string | undefined>>
-
 export interface BuildCommand {
   readonly words: readonly string[]
-  readonly env: Environment
+  readonly env: NodeJS.ProcessEnv
 }
 
 export interface RoutedBuild extends BuildCommand {
@@ -220,10 +218,7 @@ const COMPILER_VARIABLES: ReadonlySet<string> = new Set([
 type Wrapper = (compiler: string) => string | undefined
 
 /** Replaces absolute compiler paths in the environment with wrappers, since PATH alone would not catch them. */
-export function rewriteEnvironment(
-  env: Readonly<Record<string, string | undefined>>,
-  wrapper: Wrapper,
-): Readonly<Record<string, string | undefined>> {
+export function rewriteEnvironment(env: NodeJS.ProcessEnv, wrapper: Wrapper): NodeJS.ProcessEnv {
   const entries = Object.entries(env).map(([name, value]) =>
     value !== undefined && COMPILER_VARIABLES.has(name) ? [name, rewriteValue(value, wrapper)] : [name, value],
   )

@@ -16,31 +16,29 @@ const CMAKE_LAUNCHER = 'nice;-n;0'
 /** CMake reads these from the environment when a language is first enabled. */
 const VARIABLES = ['C', 'CXX', 'OBJC', 'OBJCXX'].map((language) => `CMAKE_${language}_COMPILER_LAUNCHER`)
 
-type Environment = Readonly<Record<string, string | undefined>>
-
 /**
  * Whether our launcher can be used. It needs CMake 3.17 and no sccache, which projects put in front of the launcher and
  * which fails on anything but a compiler.
  */
-export function takesLauncher(env: Environment, path: string): boolean {
+export function takesLauncher(env: NodeJS.ProcessEnv, path: string): boolean {
   if (hasOtherLauncher(env) || findProgram('sccache', path) !== undefined) return false
   const [major = 0, minor = 0] = versionOf(findProgram('cmake', path))
   return major > 3 || (major === 3 && minor >= 17)
 }
 
 /** Whether the user has set a launcher other than ccache, which passes its cache misses to us. */
-function hasOtherLauncher(env: Environment): boolean {
+function hasOtherLauncher(env: NodeJS.ProcessEnv): boolean {
   const launchers = VARIABLES.map((name) => env[name] || CMAKE_LAUNCHER)
   return launchers.some((launcher) => launcher !== CMAKE_LAUNCHER && programName(launcher) !== 'ccache')
 }
 
 /** The environment variables that set CMake's compiler launcher. */
-export function launcherVariables(env: Environment): Environment {
+export function launcherVariables(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(VARIABLES.map((name) => [name, env[name] || CMAKE_LAUNCHER]))
 }
 
 /** Sets CCACHE_PREFIX so that ccache runs its cache misses through `hgbuild`. */
-export function ccachePrefix(env: Environment, path: string, hgbuild: string): Environment {
+export function ccachePrefix(env: NodeJS.ProcessEnv, path: string, hgbuild: string): NodeJS.ProcessEnv {
   // ccache splits the prefix at spaces.
   if (findProgram('ccache', path) === undefined || !isShellSafe(hgbuild)) return {}
   return { CCACHE_PREFIX: env['CCACHE_PREFIX'] || hgbuild }

@@ -8,10 +8,7 @@ import { isCxxDriver } from '../../toolchain/compiler-names.ts'
 const HELLO = '#include <stdio.h>\nint main(void) { return puts("hello") < 0; }\n'
 
 /** Whether this compiler command can compile and link a small test program. False if the compiler is missing. */
-export function linksPrograms(
-  [compiler = '', ...args]: readonly string[],
-  env: Readonly<Record<string, string | undefined>>,
-): boolean {
+export function linksPrograms([compiler = '', ...args]: readonly string[], env: NodeJS.ProcessEnv): boolean {
   const folder = mkdtempSync(join(temporaryFolder('.'), 'hybridgrid-target-'))
   try {
     const source = join(folder, isCxxDriver(compiler) ? 'hello.cc' : 'hello.c')

@@ -19,9 +19,9 @@ export function withChanges<Components, Encrypter extends ConnectionEncrypter>(
   return (components) => {
     const encrypter = create(components)
     for (const method of ['secureInbound', 'secureOutbound'] as const) {
-      const secure = encrypter[method].bind(encrypter)
+      const secure = encrypter[method]
       const changed: ConnectionEncrypter[typeof method] = async (connection, options) => {
-        const made = await secure(plain(connection), options)
+        const made = await secure.call(encrypter, plain(connection), options)
         secured(made.connection)
         return made
       }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { test } from 'node:test'
+import { completionScript, SHELLS } from '../../../src/cli/commands/completion.ts'
 import { COMMANDS } from '../../../src/cli/commands.ts'
-import { completionScript, SHELLS } from '../../../src/cli/shell-completion.ts'
 
 /** The completions that bash offers for these arguments; the last one is incomplete. */
 function offered(...words: readonly string[]): readonly string[] {

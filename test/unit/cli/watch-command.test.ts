@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { View } from '../../../src/cli/commands/watch.ts'
-import { compilerMessages, relativizePaths } from '../../../src/cli/compiler-messages.ts'
+import { compilerMessages, relativizePaths, View } from '../../../src/cli/commands/watch.ts'
 
 const HEADER = `In file included from a.c:1:
 inc/all.h:1:9: warning: odd [-Wodd]

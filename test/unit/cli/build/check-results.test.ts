@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import type { AskAgent } from '../../../../src/cli/agent-client.ts'
 import { checkResults } from '../../../../src/cli/build/build-summary.ts'
 import { producedObjectsText } from '../../../../src/cli/commands/jobs.ts'
-import { faultyNotice } from '../../../../src/cli/faulty-notice.ts'
+import { faultyNotice } from '../../../../src/cli/peer-notices.ts'
 import { faultyPeers } from '../../../../src/status/verification.ts'
 
 const PI = { id: '12D3', name: 'pi', state: 'quarantined', by: null, objects: 40, builds: 2 } as const

@@ -5,12 +5,7 @@ import { delimiter, join } from 'node:path'
 import { after, suite, test } from 'node:test'
 import { systemClock } from '../../../../src/base/clock.ts'
 import { systemRandom } from '../../../../src/base/random.ts'
-import {
-  asCommandArgument,
-  type Environment,
-  outgrowsCmd,
-  routedBuild,
-} from '../../../../src/cli/wrappers/build-environment.ts'
+import { asCommandArgument, outgrowsCmd, routedBuild } from '../../../../src/cli/wrappers/build-environment.ts'
 import { CompilersFolder } from '../../../../src/cli/wrappers/compilers-folder.ts'
 import { compilerAt } from '../../../../src/cli/wrappers/compilers-in-path.ts'
 
@@ -30,7 +25,7 @@ const bin = programs('bin', 'gcc', 'cc', 'nice', 'make')
 const launcher = join(programs('package', 'launcher'), 'launcher')
 const gcc = join(bin, 'gcc')
 
-function route(words: string, env: Environment = {}, home = join(scratch, 'home')) {
+function route(words: string, env: NodeJS.ProcessEnv = {}, home = join(scratch, 'home')) {
   const compilers = new CompilersFolder(
     { clock: systemClock, random: systemRandom },
     { stateDirectory: home, launcher: { file: launcher } },
@@ -58,7 +53,7 @@ suite('a compiler that is named by its path', () => {
 })
 
 test('sccache keeps separate entries for builds with and without compatible compilers', () => {
-  const choices: readonly Environment[] = [{}, { HG_COMPATIBLE: 'on' }, { HG_COMPATIBLE: 'off' }]
+  const choices: readonly NodeJS.ProcessEnv[] = [{}, { HG_COMPATIBLE: 'on' }, { HG_COMPATIBLE: 'off' }]
   const busters = choices.map((choice) => route('make', choice).env['SCCACHE_C_CUSTOM_CACHE_BUSTER'])
   assert.deepEqual(busters, [undefined, 'compatible-same-llvm', 'compatible-off'])
 })
@@ -111,7 +106,7 @@ suite('on Windows', () => {
 })
 
 suite('CMake', () => {
-  const launcherOf = ({ env }: { readonly env: Environment }) => env['CMAKE_C_COMPILER_LAUNCHER']
+  const launcherOf = ({ env }: { readonly env: NodeJS.ProcessEnv }) => env['CMAKE_C_COMPILER_LAUNCHER']
 
   test('gets a launcher, and finds the compilers themselves', () => {
     const routed = route('/opt/cmake -S .')

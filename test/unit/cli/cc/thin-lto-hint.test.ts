@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { AskAgent } from '../../../../src/cli/agent-client.ts'
-import { thinLtoLines } from '../../../../src/cli/cc/thin-lto-hint.ts'
+import { thinLtoLines } from '../../../../src/cli/cc/summary-lines.ts'
 import { hasSerialLto } from '../../../../src/tools/cc/plans/link-plan.ts'
 
 test('only clang’s full LTO is serial, and the last option decides', () => {

@@ -1,6 +1,24 @@
+import { printable } from '../base/data/printable.ts'
+import type { LostPeer } from '../status/lost-listing.ts'
+import type { UnreachedPeer } from '../status/unreached.ts'
 import type { FaultyPeer } from '../status/verification.ts'
 import { DOCTOR_ADVICE } from './doctor/doctor-advice.ts'
-import { counted } from './terminal/wording.ts'
+import { counted, dayAndTime, timeOfDay } from './terminal/wording.ts'
+
+export type PeerNotice = Pick<UnreachedPeer, 'reason' | 'problem' | 'hint'>
+
+/** What `hg peers` and `hg doctor` say about a missing machine. `now` is in milliseconds since 1970. */
+export function lostNotice({ name, lostAt }: LostPeer, now: number): PeerNotice {
+  const problem = `lost contact with ${printable(name)} at ${dayAndTime(lostAt, now)}`
+  return { reason: 'lost', problem, hint: DOCTOR_ADVICE['lost-peer'] }
+}
+
+/** What the summary says about a machine that the build was using. */
+export function lostDuringBuild({ name, lostAt, returnedAt, hasLeft }: LostPeer): string {
+  const until = returnedAt === null ? '' : ` until ${timeOfDay(returnedAt)}`
+  const what = hasLeft ? `${printable(name)} left the mesh` : `lost contact with ${printable(name)}`
+  return `${what} at ${timeOfDay(lostAt)}; the build went on without it${until}`
+}
 
 /** What a peer did wrong, and what the user should do. */
 export function faultyNotice(peer: FaultyPeer): { readonly problem: string; readonly hint: string } {
