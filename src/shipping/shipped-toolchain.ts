@@ -8,7 +8,7 @@ import type { ShippedRoot } from '../sandbox/sandboxes.ts'
 import { distinctFiles, type ToolchainInventory } from '../toolchain/shipping/inventory.ts'
 import { probeShipped } from '../toolchain/shipping/inventory-probe.ts'
 import type { StoredToolchain, ToolchainStore } from '../toolchain/shipping/toolchain-store.ts'
-import { areUnchanged, type FileStamp } from '../toolchain/toolchain-files.ts'
+import { areUnchanged } from '../toolchain/toolchain-files.ts'
 import type { KindOf } from '../toolchain/toolchain-kind.ts'
 
 export interface ShippedToolchainComponents {
@@ -82,24 +82,19 @@ export class ShippedToolchain {
 
   async #start(): Promise<StartedToolchain | undefined> {
     const { store, startRunner, kindOf, changed } = this.#components
-    const { inventory } = this
+    const { inventory, stopping } = this
     let runner: CompilerRunner | undefined
     try {
-      this.#stopping.signal.throwIfAborted()
-      const stamps: readonly FileStamp[] | undefined = await store.verify(inventory)
+      stopping.throwIfAborted()
+      const stamps = await store.verify(inventory)
       if (stamps === undefined) {
         this.isComplete = false
         throw new Error('one of its files is damaged')
       }
-      this.#stopping.signal.throwIfAborted()
+      stopping.throwIfAborted()
       const files = inventory.files.map((file) => ({ path: file.path, from: store.pathOf(file) }))
       runner = await startRunner({ ...inventory, files })
-      this.failure = await probeShipped(
-        runner,
-        inventory,
-        kindOf(inventory.driver).shippingProbes,
-        this.#stopping.signal,
-      )
+      this.failure = await probeShipped(runner, inventory, kindOf(inventory.driver).shippingProbes, stopping)
       if (this.failure === undefined) {
         this.isComplete = true
         return { runner, root: new ToolchainRoot(inventory), isUnchanged: () => areUnchanged(stamps) }
@@ -144,9 +139,8 @@ class ToolchainRoot {
     links.push(...this.#nameOfDriver(compiler, links))
     const clashes = ({ path }: { readonly path: string }) => this.#existing.has(path) || isAtOrBelow(path, this.#taken)
     if (files.some(clashes) || links.some(clashes)) return undefined
-    return tree.folders.some((path) => isAtOrBelow(path, this.#taken))
-      ? undefined
-      : { files, links, folders: tree.folders }
+    const { folders } = tree
+    return folders.some((path) => isAtOrBelow(path, this.#taken)) ? undefined : { files, links, folders }
   }
 
   #nameOfDriver(compiler: string, links: readonly TreeLink[]): readonly TreeLink[] {

@@ -124,12 +124,8 @@ export class ShippedToolchains {
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('the node is stopping'))
     for (const unsubscribe of this.#subscriptions) unsubscribe()
-    await Promise.all([
-      this.#fetchingAll,
-      this.#removingDistrusted,
-      this.#tidying,
-      ...this.all().map((each) => each.stop()),
-    ])
+    const stops = this.all().map((each) => each.stop())
+    await Promise.all([this.#fetchingAll, this.#removingDistrusted, this.#tidying, ...stops])
   }
 
   all(): readonly ShippedToolchain[] {
@@ -138,7 +134,7 @@ export class ShippedToolchains {
 
   /** The toolchains to announce. */
   offered(): readonly ToolchainInventory[] {
-    return this.#usable().map(({ inventory }) => inventory)
+    return inventoriesOf(this.#usable())
   }
 
   /** How much of the toolchain that is being fetched has arrived; undefined if none is. */
@@ -193,7 +189,7 @@ export class ShippedToolchains {
     for (const { inventory } of toolchains) this.#all.delete(referenceKey(inventory))
     changed()
     await Promise.all(toolchains.flatMap((each) => [each.stop(), store.forget(each.inventory)]))
-    await store.sweep(() => this.all().map(({ inventory }) => inventory))
+    await store.sweep(() => inventoriesOf(this.all()))
   }
 
   /** Removes what distrusted peers sent, abandoned transfers, and files that no toolchain needs, as after a crash. */
@@ -296,7 +292,7 @@ export class ShippedToolchains {
     toolchain.replaced = earlier
     toolchain.isComplete = false // Until its probe has passed.
     this.#fetching = toolchain
-    const sweep = () => store.sweep(() => this.all().map((each) => each.inventory))
+    const sweep = () => store.sweep(() => inventoriesOf(this.all()))
     try {
       await store.save(toolchain.stored)
       await sweep()
@@ -318,19 +314,13 @@ export class ShippedToolchains {
     mayRemove: (each: ShippedToolchain) => boolean,
   ): Promise<void> {
     const { store, maxBytes } = this.#components
-    const stored = storedBytes(
-      store,
-      this.all().map(({ inventory }) => inventory),
-    )
+    const stored = storedBytes(store, inventoriesOf(this.all()))
     const diskBytes = added === undefined ? maxBytes : Math.max(0, await store.spareBytes()) + stored
     const others = this.all().filter(({ inventory }) => !added || referenceKey(inventory) !== referenceKey(added))
     const removable = others.filter(mayRemove).sort((one, other) => one.stored.usedAt - other.stored.usedAt)
     for (let count = 0; count <= removable.length; count += 1) {
       const removed = removable.slice(0, count)
-      const kept = [
-        ...others.filter((each) => !removed.includes(each)).map(({ inventory }) => inventory),
-        added ?? [],
-      ].flat()
+      const kept = inventoriesOf(others.filter((each) => !removed.includes(each))).concat(added ?? [])
       if (combinedBytes(kept) <= Math.min(maxBytes, diskBytes) && kept.length <= KEPT_MAX)
         return count === 0 ? undefined : this.remove(removed)
     }
@@ -342,6 +332,8 @@ export class ShippedToolchains {
     throw new Error(`there is no room for its ${mebibytes} MiB${remedy}`)
   }
 }
+
+const inventoriesOf = (toolchains: readonly ShippedToolchain[]) => toolchains.map(({ inventory }) => inventory)
 
 /** A client that restarts is asked again at once. */
 function keyOf({ client, toolchain }: Wanted): string {

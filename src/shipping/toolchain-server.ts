@@ -86,12 +86,8 @@ export class ToolchainServer {
 }
 
 async function readChunk({ path, bytes }: ToolchainFile, offset: number): Promise<Uint8Array> {
-  const file = await open(path)
-  try {
-    const length = Math.min(TOOLCHAIN_CHUNK_BYTES, bytes - offset)
-    const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, offset)
-    return buffer.subarray(0, bytesRead)
-  } finally {
-    await file.close()
-  }
+  await using file = await open(path)
+  const length = Math.min(TOOLCHAIN_CHUNK_BYTES, bytes - offset)
+  const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, offset)
+  return buffer.subarray(0, bytesRead)
 }

@@ -48,12 +48,8 @@ export async function originFolders(
 }
 
 async function loaderOfFile(program: string): Promise<string | undefined> {
-  const file = await open(program)
-  try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(HEAD_BYTES), 0, HEAD_BYTES, 0)
-    const loader = loaderOf(buffer.subarray(0, bytesRead))
-    return loader === '' ? loaderOf(await file.readFile()) : loader
-  } finally {
-    await file.close()
-  }
+  await using file = await open(program)
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(HEAD_BYTES), 0, HEAD_BYTES, 0)
+  const loader = loaderOf(buffer.subarray(0, bytesRead))
+  return loader === '' ? loaderOf(await file.readFile()) : loader
 }

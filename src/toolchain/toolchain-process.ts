@@ -42,11 +42,6 @@ async function ask(
   signal?: AbortSignal,
 ): Promise<Answer | undefined> {
   const bounds = { timeout: withinMs, killSignal: 'SIGKILL', maxBuffer: maxBytes } as const
-  const { exitCode, stdout, stderr } = await runToEnd([...runUnder, ...argv], {
-    cwd,
-    env,
-    ...bounds,
-    ...(signal && { signal }),
-  })
+  const { exitCode, stdout, stderr } = await runToEnd([...runUnder, ...argv], { cwd, env, ...bounds, signal })
   return exitCode === undefined ? undefined : { exitCode, stdout: stdout.toString(), stderr: stderr.toString() }
 }

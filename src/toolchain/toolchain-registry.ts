@@ -345,11 +345,6 @@ export class ToolchainRegistry {
       .catch((error: unknown) => log.debug('toolchains could not be saved', { why: messageOf(error) }))
   }
 
-  /** Resolves when all pending writes of the cache file are done. */
-  saved(): Promise<void> {
-    return this.#saving
-  }
-
   /** Abandons running identifications. Call this after aborting the compiler queries. */
   async stop(): Promise<void> {
     this.#stopped = true

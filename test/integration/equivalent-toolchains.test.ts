@@ -22,7 +22,7 @@ const registry = new ToolchainRegistry(
   { cacheFile: join(folder, 'known.json') },
 )
 after(async () => {
-  await registry.saved()
+  await registry.flush()
   rmSync(folder, { recursive: true, force: true })
 })
 const components = { processes: toolchainProcesses, temporaryFolder: folder }

@@ -81,7 +81,7 @@ async function treeAfterRestart(folder: string, home: string) {
     { cacheFile: join(home, 'tools.json') },
   )
   const toolchain = await registry.byDriver(gcc)
-  await registry.saved()
+  await registry.flush()
   assert.ok(toolchain)
   const { counts, trees, keeper } = countingBuilder(home)
   const built = await trees.build(compileOf(['-c', 'a.c'], folder), {

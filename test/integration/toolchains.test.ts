@@ -25,7 +25,7 @@ const registry = new ToolchainRegistry(
   { cacheFile: join(root, 'known.json') },
 )
 after(async () => {
-  await registry.saved()
+  await registry.flush()
   rmSync(root, { recursive: true, force: true })
 })
 

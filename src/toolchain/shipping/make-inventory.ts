@@ -45,16 +45,8 @@ export async function makeInventory(components: InventoryComponents, toolchain: 
   }
   const links = Array.from(found.links, ([path, target]) => ({ path, target }))
   const layout = { files, links, folders: [...found.folders], libraryFolders: libraries.folders }
-  const inventory: unknown = {
-    id,
-    ...(family && { family }),
-    version,
-    target,
-    driver,
-    ...(assemblerFolder && { assemblerFolder }),
-    ...layout,
-    probe,
-  }
+  const identity = { id, ...(family && { family }), version, target, driver }
+  const inventory: unknown = { ...identity, ...(assemblerFolder && { assemblerFolder }), ...layout, probe }
   if (!isInventory(inventory)) throw new Error('it has too many files, or one at a path that a sandbox cannot have')
   return { inventory, stamps }
 }

@@ -67,7 +67,7 @@ describe('the compilers of a machine', () => {
     const { length } = machine.asked
     assert.equal(await registry.byDriver(gcc), one)
     assert.equal(machine.asked.length, length)
-    await registry.saved()
+    await registry.flush()
   })
 
   test('are asked once under all their names', async (context) => {
@@ -77,7 +77,7 @@ describe('the compilers of a machine', () => {
     assert.equal((await registry.byDriver(gcc))?.id, one?.id)
     assert.equal(machine.asked.filter((question) => question.endsWith(' -v')).length, 1)
     assert.deepEqual(registry.all(), [one])
-    await registry.saved()
+    await registry.flush()
   })
 
   test('get a new ID after an upgrade, which the next call notices', async (context) => {
@@ -89,7 +89,7 @@ describe('the compilers of a machine', () => {
     assert.notEqual(upgraded.id, old.id)
     assert.equal(await registry.byId(old.id), undefined, 'the old one is not run for a peer')
     assert.equal((await registry.byId(upgraded.id))?.id, upgraded.id)
-    await registry.saved()
+    await registry.flush()
   })
 
   test('get a new ID after an upgrade of a symlink target', async (context) => {
@@ -98,7 +98,7 @@ describe('the compilers of a machine', () => {
     const old = await registry.byDriver(cc)
     machine.program('bin/gcc', { ...GCC, object: 'other' }, '\x7fELF new')
     assert.notEqual((await registry.byDriver(cc))?.id, old?.id)
-    await registry.saved()
+    await registry.flush()
   })
 
   test('serve all of several requests that arrive after their files were touched', async (context) => {
@@ -108,7 +108,7 @@ describe('the compilers of a machine', () => {
     const first = registry.byId(id)
     await Promise.resolve() // The first request has started the identification.
     assert.deepEqual([(await registry.byId(id))?.id, (await first)?.id], [id, id])
-    await registry.saved()
+    await registry.flush()
   })
 
   test('are hashed again in each build where stamps prove nothing', async (context) => {
@@ -128,7 +128,7 @@ describe('the compilers of a machine', () => {
     statTrust.enter('third')
     const replaced = await registry.byDriver(gcc)
     assert.ok(replaced !== undefined && replaced.id !== old?.id)
-    await registry.saved()
+    await registry.flush()
   })
 
   test('are the same again when files were only touched', async (context) => {
@@ -136,7 +136,7 @@ describe('the compilers of a machine', () => {
     const before = await registry.byDriver(gcc)
     utimesSync(gcc, 1, 1)
     assert.equal((await registry.byDriver(gcc))?.id, before?.id)
-    await registry.saved()
+    await registry.flush()
   })
 
   test('are forgotten once they are removed', async (context) => {
@@ -146,7 +146,7 @@ describe('the compilers of a machine', () => {
     assert.equal(await registry.byDriver(gcc), undefined)
     assert.ok(id !== undefined)
     assert.equal(await registry.byId(id), undefined)
-    await registry.saved()
+    await registry.flush()
   })
 
   test('are not queried again if they turn out to be unsupported', async (context) => {
@@ -157,7 +157,7 @@ describe('the compilers of a machine', () => {
     assert.equal(await registry.byDriver(other), undefined)
     assert.equal(machine.asked.length, length)
     assert.deepEqual(registry.all(), [])
-    await registry.saved()
+    await registry.flush()
   })
 
   test('get a new ID once a file appears that they would use', async (context) => {
@@ -175,7 +175,7 @@ describe('the compilers of a machine', () => {
     machine.speaks('bin/gcc', { ...GCC, about, searched, programs: { as } })
     const withAssembler = await registry.byDriver(gcc)
     assert.equal(new Set([before?.id, withSpecs?.id, withAssembler?.id, undefined]).size, 4)
-    await registry.saved()
+    await registry.flush()
   })
 })
 
@@ -199,7 +199,7 @@ describe('a scan of the machine', () => {
     untilIdle.resolve()
     await looking
     assert.equal(registry.all().length, 2)
-    await registry.saved()
+    await registry.flush()
   })
 
   test('identifies the copy of a driver that a peer asks for, if the scan has not reached it', async (context) => {
@@ -219,7 +219,7 @@ describe('a scan of the machine', () => {
     assert.equal((await registry.byId(first.id, outside))?.driver, gcc)
     untilIdle.resolve()
     await looking
-    await registry.saved()
+    await registry.flush()
   })
 
   test('finds the compilers in PATH', async (context) => {
@@ -387,7 +387,7 @@ describe('the assembler of a call', () => {
     chmodSync(machine.path('locked/as'), 0o644)
     const runsOtherPrograms = async (path: string, ...args: readonly string[]) => {
       await registry.byDriver(gcc)
-      await registry.saved()
+      await registry.flush()
       const folders = path.split(':').map((folder) => (folder === '' ? '' : machine.path(folder)))
       const env = new Map([['PATH', folders.join(':')]])
       return registry.runsOtherPrograms({ compiler: gcc, args: ['-c', 'x.c', ...args], cwd: machine.path('own'), env })
@@ -427,7 +427,7 @@ test('a wrapper starts the compiler that comes next in the PATH of the call', as
   machine.program('other/gcc', GCC, 'another')
   for (const registry of [start(), start()]) {
     assert.ok((await registry.byDriver(wrapper)) !== undefined)
-    await registry.saved()
+    await registry.flush()
     const runsOtherPrograms = (...folders: readonly string[]) => {
       const env = new Map([['PATH', folders.map((folder) => machine.path(folder)).join(':')]])
       return registry.runsOtherPrograms({ compiler: wrapper, args: ['-c', 'x.c'], cwd: '/', env })
@@ -447,7 +447,7 @@ describe('a script called gcc', () => {
     const script = scriptOf(machine, `#!/bin/sh\n# ours\nexec ${named} "$@"\n`)
     const known = await registry.byDriver(script)
     assert.equal(known?.id, (await registry.byDriver(gcc))?.id)
-    await registry.saved()
+    await registry.flush()
     for (const each of [registry, start()]) {
       assert.equal((await each.byDriver(script))?.id, known?.id)
       const call = { compiler: script, args: ['-c', 'x.c'], cwd: '/' }
@@ -460,7 +460,7 @@ describe('a script called gcc', () => {
     assert.equal((await registry.byDriver(script))?.id, (await registry.byDriver(newer))?.id)
     scriptOf(machine, `#!/bin/sh\nexec ${gcc} "$@"\n`)
     assert.equal((await registry.byDriver(script))?.id, known?.id)
-    await registry.saved()
+    await registry.flush()
   })
 
   const OTHERS: readonly (readonly [string, (gcc: string) => string])[] = [
@@ -487,7 +487,7 @@ describe('identities survive a restart', () => {
   test('and no compiler is asked again', async (context) => {
     const { machine, gcc, registry, start } = machineWithGcc(context)
     const learned = await registry.byDriver(gcc)
-    await registry.saved()
+    await registry.flush()
     machine.asked.length = 0
     assert.deepEqual(await start().byDriver(gcc), learned)
     assert.deepEqual(machine.asked, [])
@@ -496,19 +496,19 @@ describe('identities survive a restart', () => {
   test('unless the compiler has changed', async (context) => {
     const { machine, gcc, registry, start } = machineWithGcc(context)
     const learned = await registry.byDriver(gcc)
-    await registry.saved()
+    await registry.flush()
     machine.program('bin/gcc', { ...GCC, object: 'other' }, '\x7fELF new')
     const restarted = start()
     const now = await restarted.byDriver(gcc)
     assert.ok(now !== undefined)
     assert.notEqual(now.id, learned?.id)
-    await restarted.saved()
+    await restarted.flush()
   })
 
   test('and are saved atomically, leaving no temporary file', async (context) => {
     const { machine, gcc, cacheFile, registry } = machineWithGcc(context)
     await registry.byDriver(gcc)
-    await registry.saved()
+    await registry.flush()
     assert.deepEqual(readdirSync(machine.path('state')), ['toolchains.json'])
     assert.equal((await readToolchainCache(cacheFile)).length, 1)
   })
@@ -528,14 +528,14 @@ describe('identities survive a restart', () => {
     test(`but not from a file ${name}`, async (context) => {
       const { gcc, cacheFile, registry, start } = machineWithGcc(context)
       const learned = await registry.byDriver(gcc)
-      await registry.saved()
+      await registry.flush()
       const text = readFileSync(cacheFile, 'utf8')
       assert.notEqual(spoil(text), text)
       writeFileSync(cacheFile, spoil(text))
       assert.deepEqual(await readToolchainCache(cacheFile), [])
       const restarted = start()
       assert.equal((await restarted.byDriver(gcc))?.id, learned?.id, 'it is asked again')
-      await restarted.saved()
+      await restarted.flush()
     })
   }
 
@@ -548,7 +548,7 @@ describe('identities survive a restart', () => {
       { cacheFile, pathFolders: [machine.path('bin')] },
     )
     assert.ok(await registry.byDriver(gcc))
-    await registry.saved()
+    await registry.flush()
     assert.equal(existsSync(cacheFile), false)
   })
 
@@ -567,7 +567,7 @@ describe('identities survive a restart', () => {
   test('and failures saved by 0.1 are dropped while its other entries are used', async (context) => {
     const { gcc, cacheFile, registry, start } = machineWithGcc(context)
     const learned = await registry.byDriver(gcc)
-    await registry.saved()
+    await registry.flush()
     const [known] = await readToolchainCache(cacheFile)
     const failed = { ...known, path: '/usr/bin/cc', toolchain: undefined }
     writeFileSync(cacheFile, JSON.stringify({ version: 3, known: [failed, known] }))

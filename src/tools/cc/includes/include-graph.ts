@@ -249,12 +249,8 @@ export class IncludeGraph {
   }
 
   #isAmbiguous(includer: Includer, { start, name }: IncludeRequest): boolean {
-    return (
-      name.includes('\\') &&
-      start !== 'marker' &&
-      FAMILIES[this.#family].includes.mayConvertBackslashes &&
-      searchedName(includer, name) === name
-    )
+    if (!name.includes('\\') || start === 'marker') return false
+    return FAMILIES[this.#family].includes.mayConvertBackslashes && searchedName(includer, name) === name
   }
 
   #isValid({ entered, absent, nodes, present, blocked }: Search, pass: number): boolean {

@@ -40,12 +40,8 @@ const SOURCES: Paths = { of: (bytes) => interfaceSources(bytes) ?? null, keptMax
  */
 export function moduleInputs(table: PathTable, query: ModuleQuery): FoundAndMissing | undefined {
   const { use, headers } = query
-  const files =
-    use.kind === 'scan'
-      ? []
-      : use.kind === 'map'
-        ? mappedInputs(table, use.map, query)
-        : namedInputs(table, use.imports, query)
+  const inputs = use.kind === 'named' ? namedInputs(table, use.imports, query) : []
+  const files = use.kind === 'map' ? mappedInputs(table, use.map, query) : inputs
   const units = use.kind === 'named' ? [] : use.kind === 'map' ? headerUnits(headers()) : [DEFAULT_REPOSITORY]
   const missing = units.map((name) => entryOf(table, name, query))
   return files && missing.every(({ state }) => state === 'absent') ? { files, missing } : undefined
@@ -80,9 +76,8 @@ function namedInputs(
     for (const path of sources) paths.add(path)
   }
   const sources = [...paths].map((path) => entryOf(table, path, query))
-  return sources.every((entry) => isSelfContained(table.fact(entry, DIRECTIVES)))
-    ? [...interfaces, ...sources]
-    : undefined
+  const areSelfContained = sources.every((entry) => isSelfContained(table.fact(entry, DIRECTIVES)))
+  return areSelfContained ? [...interfaces, ...sources] : undefined
 }
 
 function entryOf(table: PathTable, name: string, { cwd, pass }: ModuleQuery): FileEntry {
@@ -97,11 +92,8 @@ function headerUnits(headers: readonly string[]): readonly string[] {
 
 /** Whether a module's source is readable, and has no inline assembly that may make an importer read a file. */
 function isSelfContained(scan: DirectiveScan | undefined): boolean {
-  return (
-    scan !== undefined &&
-    scan.opaque !== 'assembler-include' &&
-    scan.requests.every(({ start }) => start !== 'assembler')
-  )
+  if (scan === undefined || scan.opaque === 'assembler-include') return false
+  return scan.requests.every(({ start }) => start !== 'assembler')
 }
 
 /**

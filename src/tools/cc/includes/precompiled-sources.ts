@@ -3,6 +3,7 @@ import { lruCache } from '../../../base/collections/lru-cache.ts'
 import { PRECOMPILED_KNOWN_MAX } from '../../../base/limits/cache-limits.ts'
 import type { FileEntry } from '../../../inputs/entries.ts'
 import type { Fact, PathTable } from '../../../inputs/path-table.ts'
+import { isElf } from '../../../toolchain/formats/elf.ts'
 import type { Language } from '../calls/invocation.ts'
 
 /** What a precompiled header was made from. */
@@ -14,10 +15,7 @@ export interface PrecompiledSource {
 
 /** qmake keeps one precompiled header for each of four languages. */
 const FOLDER_ENTRIES_MAX = 16
-const IS_PROGRAM: Fact<boolean> = {
-  of: (bytes) => bytes.toString('latin1', 0, 4) === '\x7fELF',
-  keptMax: PRECOMPILED_KNOWN_MAX,
-}
+const IS_PROGRAM: Fact<boolean> = { of: isElf, keptMax: PRECOMPILED_KNOWN_MAX }
 
 /** Knows where precompiled headers came from, for build systems that do not keep `x.h.gch` next to `x.h`. */
 export class PrecompiledSources {

@@ -2,6 +2,7 @@ import { Slots } from '../../../base/async/slots.ts'
 import { REPORTED_INCLUDES_AT_ONCE_MAX, SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { disk } from '../../../inputs/reads.ts'
+import type { CompilerStart } from '../../../toolchain/registry-entries.ts'
 import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts'
 import { listsAllInputs } from '../calls/dependency-options.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
@@ -18,12 +19,8 @@ export interface ReportedInclude {
   readonly name: string
 }
 
-export interface ReportedIncludesQuery {
+export interface ReportedIncludesQuery extends Omit<CompilerStart, 'args'> {
   readonly invocation: CompileInvocation
-  /** The compiler as it was invoked. */
-  readonly compiler: string
-  readonly cwd: string
-  readonly env: ReadonlyMap<string, string>
 }
 
 /**

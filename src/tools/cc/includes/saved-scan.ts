@@ -96,7 +96,7 @@ export function scanFromRow(row: unknown): DirectiveScan | undefined {
   const opaque = OPAQUE_OF.get(opaqueRow)
   if (opaque === undefined && opaqueRow !== '') return undefined
   if (typeof flags !== 'string' || ![...flags].every((letter) => LETTERS.has(letter))) return undefined
-  return { requests, computed, opaque, watchedMacros, ...flagsFrom(flags) }
+  return { ...flagsFrom(flags), requests, computed, opaque, watchedMacros }
 }
 
 /** Few combinations occur. */

@@ -13,33 +13,20 @@ const NEEDLE =
 type NeedleScanner = (scanner: TextScanner, at: number) => void
 
 /** Handlers by the match, or by its first three characters. Matches that start with a dot go to `scanAssembly`. */
-const NEEDLE_SCANNERS: Readonly<Record<string, NeedleScanner>> = {
-  __h: scanProbe,
-  __func__: ownFunction,
-  _FUNCTION: ownFunction,
-  ass: assertion,
-  und: enablesAssertions,
-  '-wd': timeWarning,
-  __d: scanBuiltinMacro,
-  __t: scanBuiltinMacro,
-  dat: scanBuiltinMacro,
-  tim: scanBuiltinMacro,
-  sta: scanBuiltinMacro,
-  __f: scanBuiltinMacro,
-  fil: scanBuiltinMacro,
-  __b: fileNaming,
-  sou: fileNaming,
-  __p: fileNaming,
-  _fu: fileNaming,
-  __a: fileNaming,
-  sys: systemPragma,
-  imp: scanModuleLine,
-  mod: scanModuleLine,
-  inc: filePragma,
-  pch: filePragma,
-  gcc: dependencyPragma,
-  cla: dependencyPragma,
-}
+const ROWS: readonly (readonly [matches: string, scan: NeedleScanner])[] = [
+  ['__h', scanProbe],
+  ['__func__ _FUNCTION', ownFunction],
+  ['ass', assertion],
+  ['und', enablesAssertions],
+  ['-wd', timeWarning],
+  ['__d __t __f dat tim sta fil', scanBuiltinMacro],
+  ['__b sou __p _fu __a', fileNaming],
+  ['sys', systemPragma],
+  ['imp mod', scanModuleLine],
+  ['inc pch', filePragma],
+  ['gcc cla', dependencyPragma],
+]
+const SCANNERS = new Map(ROWS.flatMap(([matches, scan]) => matches.split(' ').map((match) => [match, scan])))
 
 /**
  * Finds constructs other than directives: `__has_include`, `.incbin`, `__TIME__`, `import`, `_Pragma("GCC dependency
@@ -52,7 +39,7 @@ export function scanNeedles(scanner: TextScanner): void {
     const [found] = match
     const scan = found.startsWith('.')
       ? scanAssembly
-      : (NEEDLE_SCANNERS[found] ?? NEEDLE_SCANNERS[found.slice(0, 3).toLowerCase()])
+      : (SCANNERS.get(found) ?? SCANNERS.get(found.slice(0, 3).toLowerCase()))
     scan?.(scanner, match.index)
   }
   scanBuiltinPastes(scanner, '##')

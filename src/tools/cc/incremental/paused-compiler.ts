@@ -7,7 +7,7 @@ import { momentOf } from '../../../cache/cacheable.ts'
 import { InputCheck, type InputCheckComponents } from '../../../cache/inputs/input-check.ts'
 import { type InputPaths, joinPaths, NO_PATHS, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import type { PaddedSource } from './padded-source.ts'
-import { type CompileRun, type RedirectedCompile, takeOutputs } from './redirected-compile.ts'
+import { type CompileRun, type RedirectedCompile, takeOutputs } from './paused-command.ts'
 
 /** Mirrored in pause.c. */
 const COMMANDS = { start: 's', startWithChecksum: 'c', resume: 'r', cancel: 'x' } as const

@@ -15,7 +15,7 @@ import { LinkClosures, type LinkerKind } from './link-closure.ts'
 import { isBitcode, type LinkPart } from './link-part.ts'
 import { LINK_LIMITS } from './link-walk.ts'
 import type { LinkQuery } from './linker-query.ts'
-import { type MachOLink, MachOLinkers } from './mach-o/mach-o-linkers.ts'
+import { findMachOLink, type MachOLink } from './mach-o/mach-o-linkers.ts'
 
 export interface LinkInputsComponents {
   readonly clock: Clock
@@ -63,13 +63,13 @@ const SEARCH_SLICE_MS = 10
 
 /** Takes snapshots of what links without a source read. */
 export class LinkInputs {
-  readonly machO: MachOLinkers
+  readonly machO: { find(start: CompilerStart): Promise<MachOLink | string> }
   readonly #clock: Clock
   readonly #files: PathTable
   readonly #closures: LinkClosures
 
   constructor({ clock, table, processes, queries = new Queries({ clock, processes }) }: LinkInputsComponents) {
-    this.machO = new MachOLinkers({ table, processes, queries })
+    this.machO = { find: (start) => findMachOLink({ table, processes, queries }, start) }
     this.#clock = clock
     this.#files = table
     this.#closures = new LinkClosures({ files: table, processes, clock, queries })

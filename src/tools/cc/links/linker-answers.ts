@@ -11,32 +11,12 @@ import type { ToolchainProcesses } from '../../../toolchain/toolchain-process.ts
 import { movedText, reversed } from '../../shared/path-map.ts'
 import { hasRandomName, type RandomNames, randomNamesOf } from '../calls/random-names.ts'
 import { joinedPath } from '../includes/header-name.ts'
-import { areSpecsUnchanged, reportedSpecs, type SpecsState, specsState } from '../toolchain/reported-specs.ts'
-import { type LinkerCall, linkerSettings, parseLinkerCall } from './linker-call.ts'
+import { areSpecsUnchanged, reportedSpecs, specsState } from '../toolchain/reported-specs.ts'
+import { linkerSettings, parseLinkerCall } from './linker-call.ts'
 import type { LinkerQuery, LinkQuery } from './linker-query.ts'
 
 /** A driver's linker command and search directories. */
-export interface LinkerAnswer {
-  readonly call: LinkerCall
-  /** The linker's options. clang chooses some by the distribution, such as `--hash-style` and `-z now`. */
-  readonly settings: string
-  /** The absolute path of the linker. */
-  readonly linker: string
-  /** The directories in which the driver looks for its own files, in order, whether or not they exist. */
-  readonly driverFolders: readonly string[]
-  /** The `driverFolders` that were absent. If one appears, the driver passes it to the linker. */
-  readonly absentFolders: readonly string[]
-  /** Absent paths that the driver tries before it finds `linker`. */
-  readonly absentLinkers: readonly string[]
-  /** The names under which a linker is searched in PATH. */
-  readonly linkerNames: readonly string[]
-  /** The linker's built-in library directories, which it searches after all `-L` directories. */
-  readonly linkerFolders: readonly string[]
-  /** Where further code that the link may run is or would be: the linker's libraries and gcc's programs for LTO. */
-  readonly programs: readonly string[]
-  /** The specs files that the driver read or looked for, and their state at that time. */
-  readonly specs: SpecsState
-}
+export type LinkerAnswer = Readonly<NonNullable<Awaited<ReturnType<typeof askDriver>>>>
 
 interface CachedQuery {
   /** The random names that the driver was asked with. */
@@ -98,7 +78,7 @@ async function askDriver(
   run: RunQuery,
   query: LinkQuery,
   { args, env }: LinkerQuery,
-): Promise<LinkerAnswer | undefined> {
+) {
   const { compiler, cwd, pass, invocation } = query
   const ask = (extraArg: string) => run({ argv: [compiler, ...args, extraArg], cwd, env })
   const isAbsent = (path: string) => files.lookup(path, pass).state === 'absent'
@@ -129,7 +109,6 @@ async function askDriver(
   const ownFolders = driverFolders(searched, 'libraries').map((path) => tidyPath(path).replace(/(.)\/$/, '$1'))
   const areKnown = ownFolders.length > 0 && ownFolders.every((path) => path.startsWith('/'))
   if (facts === undefined || !areKnown) return undefined
-  const absentFolders = ownFolders.filter(isAbsent)
   // A driver may prefer a linker whose name begins with the target.
   const prefixed = `${/^Target: (.+)$/m.exec(linking.stderr)?.[1]}-${name}`
   const programs = [
@@ -142,14 +121,23 @@ async function askDriver(
   const settings = linkerSettings(linking.stderr).filter((arg) => !hasRandomName(arg, names))
   return {
     call,
+    /** The linker's options. clang chooses some by the distribution, such as `--hash-style` and `-z now`. */
     settings: settings.join(' '),
+    /** The absolute path of the linker. */
     linker,
+    /** The linker's built-in library directories, which it searches after all `-L` directories. */
     linkerFolders: facts.folders,
+    /** The directories in which the driver looks for its own files, in order, whether or not they exist. */
     driverFolders: ownFolders,
-    absentFolders,
+    /** The `driverFolders` that were absent. If one appears, the driver passes it to the linker. */
+    absentFolders: ownFolders.filter(isAbsent),
+    /** Absent paths that the driver tries before it finds `linker`. */
     absentLinkers,
+    /** The names under which a linker is searched in PATH. */
     linkerNames: [name, prefixed],
+    /** Where further code that the link may run is or would be: the linker's libraries and gcc's programs for LTO. */
     programs,
+    /** The specs files that the driver read or looked for, and their state at that time. */
     specs: specsState(reportedSpecs(linking.stderr, searched, cwd), begun),
   }
 }

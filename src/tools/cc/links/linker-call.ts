@@ -25,11 +25,9 @@ function emptyCall(program: string) {
 }
 
 export type LinkerInput =
-  /** An object, a library, or a script in place of one. */
-  | { readonly kind: 'file'; readonly path: string; readonly form: LibraryForm }
+  /** A `file` is an object, a library, or a script in place of one. A `script` is named by `-T`. */
+  | { readonly kind: 'file' | 'script'; readonly path: string; readonly form: LibraryForm }
   | { readonly kind: 'library'; readonly name: string; readonly form: LibraryForm }
-  /** A `-T` script. */
-  | { readonly kind: 'script'; readonly path: string; readonly form: LibraryForm }
   /** A file that cannot name others, such as a version script. */
   | { readonly kind: 'data'; readonly path: string }
 

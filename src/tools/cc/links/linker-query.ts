@@ -1,17 +1,14 @@
 import { Variables } from '../../../inputs/variables.ts'
+import type { CompilerStart } from '../../../toolchain/registry-entries.ts'
 import type { ToolchainId } from '../../../toolchain/toolchain.ts'
 import { LINKER_VARIABLE } from '../calls/refused-environment.ts'
 import type { LinkerInput } from './linker-call.ts'
 
 /** The parts of a command that affect its link. */
-export interface LinkQuery {
+export interface LinkQuery extends Omit<CompilerStart, 'args'> {
   readonly toolchain: ToolchainId
-  /** The compiler as it was invoked. */
-  readonly compiler: string
   /** `source` is set for a configure test, which compiles and links. */
   readonly invocation: { readonly args: readonly string[]; readonly source?: string | undefined }
-  readonly cwd: string
-  readonly env: ReadonlyMap<string, string>
   readonly pass: number
 }
 

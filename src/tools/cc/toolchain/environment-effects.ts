@@ -201,11 +201,8 @@ function areAlike(one: DriverRun, other: DriverRun | undefined): boolean {
 }
 
 function textOf({ exitCode, diagnostics }: DriverRun, commands: DriverRun['commands']): string {
-  return JSON.stringify([
-    exitCode,
-    diagnostics,
-    commands.map((command) => command.filter((arg) => !TEMPORARY.test(arg))),
-  ])
+  const lasting = commands.map((command) => command.filter((arg) => !TEMPORARY.test(arg)))
+  return JSON.stringify([exitCode, diagnostics, lasting])
 }
 
 /** How gcc and clang name the files between their stages. `Drivers` has already cut the name of an assembly file. */

@@ -1,18 +1,7 @@
 import { clangCommands } from '../../toolchain/driver-commands.ts'
 
 /** The command with which a driver would start a Mach-O linker. */
-export interface LinkerCommand {
-  readonly program: string
-  readonly args: readonly string[]
-  readonly output: string
-  /** The objects, libraries and lists that it names by path. */
-  readonly files: readonly string[]
-  /** The directories that it may search. Linkers drop those that are absent, and report no lookup in them. */
-  readonly folders: readonly string[]
-  /** Every path at which its `-l` and `-framework` options may find something. */
-  readonly candidates: readonly string[]
-  readonly ltoLibraries: readonly string[]
-}
+export type LinkerCommand = Readonly<Exclude<ReturnType<typeof parseLinkerCommand>, string>>
 
 type Meaning = 'nothing' | 'file' | 'output' | 'root' | 'lto' | 'library' | 'framework' | 'folder' | 'frameworkFolder'
 
@@ -66,7 +55,7 @@ const JOINED: readonly (readonly [RegExp, Meaning])[] = [
 const LLVM_OPTION = /^-(?:(?:enable|disable)-[\w-]+|threads)(?:=\w+)?$/
 
 /** Parses what `-###` prints in the C locale. Returns a reason if the link may use files that cannot be tracked. */
-export function parseLinkerCommand(printed: string): LinkerCommand | string {
+export function parseLinkerCommand(printed: string) {
   const [[program, ...args] = [], ...further] = clangCommands(printed)
   if (program === undefined || further.length > 0) return 'the compiler would not run exactly one program'
   const found: { readonly means: Meaning; readonly value: string }[] = []
@@ -101,8 +90,11 @@ export function parseLinkerCommand(printed: string): LinkerCommand | string {
     program,
     args,
     output,
+    /** The objects, libraries and lists that it names by path. */
     files: all('file'),
+    /** The directories that it may search. Linkers drop those that are absent, and report no lookup in them. */
     folders: [...libFolders, ...frameworkFolders],
+    /** Every path at which its `-l` and `-framework` options may find something. */
     candidates: [...within(libFolders, libraries), ...within(frameworkFolders, frameworks)],
     ltoLibraries: all('lto'),
   }

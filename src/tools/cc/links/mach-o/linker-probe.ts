@@ -1,7 +1,8 @@
-import { copyFile, mkdir, mkdtemp, readFile, realpath, rm, utimes, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, readFile, rm, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '../../../../base/errors.ts'
 import type { SyncFiles } from '../../../../base/files/sync-files.ts'
+import { inScratchFolder } from '../../../../toolchain/scratch-folder.ts'
 import type { ToolchainProcesses } from '../../../../toolchain/toolchain-process.ts'
 import type { LinkInputs } from '../link-inputs.ts'
 import { objectTimes, withObjectTimes, withoutUuid } from './debug-map.ts'
@@ -33,16 +34,8 @@ const TIMES = [1_600_000_000, 1_700_000_000] as const
 const STEP_MAX_MS = 120_000
 
 /** Tests with a small program whether a linker's results can be cached. Resolves to the reason if not. Never rejects. */
-export async function probeLinker(components: LinkerProbeComponents, link: MachOLink): Promise<string | undefined> {
-  let folder: string | undefined
-  try {
-    folder = await realpath(await mkdtemp(join(components.temporaryFolder, 'hybridgrid-linker-')))
-    return await probeIn(folder, components, link)
-  } catch (error) {
-    return messageOf(error)
-  } finally {
-    if (folder !== undefined) await rm(folder, { recursive: true, force: true }).catch(() => undefined) // It is tiny.
-  }
+export function probeLinker(components: LinkerProbeComponents, link: MachOLink): Promise<string | undefined> {
+  return inScratchFolder(components.temporaryFolder, (cwd) => probeIn(cwd, components, link)).catch(messageOf)
 }
 
 async function probeIn(cwd: string, { inputs, files, processes }: LinkerProbeComponents, { setup, path }: MachOLink) {

@@ -30,9 +30,10 @@ export interface MachOLink {
   readonly colours: boolean
 }
 
-interface LinkerFacts {
-  readonly colours: boolean
-  readonly programs: readonly string[]
+interface MachOComponents {
+  readonly table: PathTable
+  readonly processes: ToolchainProcesses
+  readonly queries: Queries
 }
 
 /** Whether a driver with this default target links Mach-O when it is given `args`. */
@@ -50,66 +51,57 @@ const REFUSED = /^(?!LD_PRELOAD$)(?:LD|LD64|LLD|RC|DYLD|OSXCROSS|CCTOOLS)_/
 const CHOOSES = /^(?:--target=|--sysroot=|-isysroot.|-fuse-ld=|--ld-path=|-mlinker-version=|-m[a-z-]+-version-min=)/
 const CHOOSES_BY_NEXT = /^(?:-target|-arch|-isysroot|--sysroot)$/
 
-/** Asks a driver how it would link Mach-O, and identifies that linker. */
-export class MachOLinkers {
-  readonly #table: PathTable
-  readonly #processes: ToolchainProcesses
-  readonly #queries: Queries
+/**
+ * Asks a driver how it would link Mach-O, and identifies that linker. Returns a reason if the link cannot be cached. The
+ * driver is asked every time, because its answer is in the key.
+ */
+export async function findMachOLink(components: MachOComponents, start: CompilerStart): Promise<MachOLink | string> {
+  const { table, processes } = components
+  const { compiler, args, cwd, env } = start
+  const refused = namesMatching(env, REFUSED).find((name) => !KEYED.test(name))
+  if (refused !== undefined) return `the variable ${refused} is set`
+  const variables = Object.fromEntries(
+    namesMatching(env, KEYED)
+      .map((name) => [name, env.get(name) ?? ''] as const)
+      .sort(),
+  )
+  const path = env.get('PATH')
+  const answer = await processes.ask([compiler, ...args, '-###'], { cwd, env: queryEnv(variables, path) })
+  if (answer?.exitCode !== 0) return 'the compiler did not say how it links'
+  const command = parseLinkerCommand(answer.stderr)
+  if (typeof command === 'string') return command
+  const { program, ltoLibraries } = command
+  const facts = program.startsWith('/') ? await factsOf(components, program) : 'unknown'
+  if (facts === 'unknown') return `${program} is a wrapper, or a linker without ${DEPENDENCY_INFO_OPTION}`
+  const programs = JSON.stringify([...facts.programs, ...ltoLibraries].map((each) => stampOf(table, each)))
+  const choosing = args.filter(
+    (arg, at) => CHOOSES.test(arg) || CHOOSES_BY_NEXT.test(arg) || CHOOSES_BY_NEXT.test(args[at - 1] ?? ''),
+  )
+  return { command, setup: { compiler, args: choosing, variables, programs }, path, colours: facts.colours }
+}
 
-  constructor({ table, processes, queries }: { table: PathTable; processes: ToolchainProcesses; queries: Queries }) {
-    this.#queries = queries
-    this.#table = table
-    this.#processes = processes
+async function factsOf({ table, processes, queries }: MachOComponents, linker: string) {
+  // Apple's /usr/bin/ld starts the linker of the selected Xcode.
+  const selectable = xcodeChoice(linker).map((clang) => `${dirname(clang)}/ld`)
+  const linkers = [linker, ...selectable]
+  const parse = async () => {
+    const bytes = table.read(linker) ?? Buffer.alloc(0)
+    const isScript = bytes.toString('latin1', 0, 2) === '#!'
+    if (isScript || (selectable.length === 0 && !bytes.includes(DEPENDENCY_INFO_OPTION.slice(1))))
+      return 'unknown' as const
+    const { libraries } = await loadedLibraries({ processes, temporaryFolder: '/' }, linker)
+    const programs = [...linkers.flatMap((each) => [each, ...companionsOf(table, each)]), ...libraries]
+    return { programs, colours: bytes.includes(LLD_SIGNATURE) }
   }
+  const inputs = linkers.map((each) => stampOf(table, each))
+  return queries.ask({ kind: 'Mach-O linker', inputs, dependsOn: 'nothing', argv: [linker], parse })
+}
 
-  /** Returns a reason if the link cannot be cached. The driver is asked every time, because its answer is in the key. */
-  async find({ compiler, args, cwd, env }: CompilerStart): Promise<MachOLink | string> {
-    const refused = namesMatching(env, REFUSED).find((name) => !KEYED.test(name))
-    if (refused !== undefined) return `the variable ${refused} is set`
-    const variables = Object.fromEntries(
-      namesMatching(env, KEYED)
-        .map((name) => [name, env.get(name) ?? ''] as const)
-        .sort(),
-    )
-    const path = env.get('PATH')
-    const answer = await this.#processes.ask([compiler, ...args, '-###'], { cwd, env: queryEnv(variables, path) })
-    if (answer?.exitCode !== 0) return 'the compiler did not say how it links'
-    const command = parseLinkerCommand(answer.stderr)
-    if (typeof command === 'string') return command
-    const { program, ltoLibraries } = command
-    const facts = program.startsWith('/') ? await this.#factsOf(program) : 'unknown'
-    if (facts === 'unknown') return `${program} is a wrapper, or a linker without ${DEPENDENCY_INFO_OPTION}`
-    const programs = JSON.stringify([...facts.programs, ...ltoLibraries].map((each) => this.#stamp(each)))
-    const choosing = args.filter(
-      (arg, at) => CHOOSES.test(arg) || CHOOSES_BY_NEXT.test(arg) || CHOOSES_BY_NEXT.test(args[at - 1] ?? ''),
-    )
-    return { command, setup: { compiler, args: choosing, variables, programs }, path, colours: facts.colours }
-  }
-
-  async #factsOf(linker: string): Promise<LinkerFacts | 'unknown'> {
-    // Apple's /usr/bin/ld starts the linker of the selected Xcode.
-    const selectable = xcodeChoice(linker).map((clang) => `${dirname(clang)}/ld`)
-    const linkers = [linker, ...selectable]
-    const parse = async () => {
-      const bytes = this.#table.read(linker) ?? Buffer.alloc(0)
-      const isScript = bytes.toString('latin1', 0, 2) === '#!'
-      if (isScript || (selectable.length === 0 && !bytes.includes(DEPENDENCY_INFO_OPTION.slice(1)))) return 'unknown'
-      const { libraries } = await loadedLibraries({ processes: this.#processes, temporaryFolder: '/' }, linker)
-      const programs = [...linkers.flatMap((each) => [each, ...companionsOf(this.#table, each)]), ...libraries]
-      return { programs, colours: bytes.includes(LLD_SIGNATURE) }
-    }
-    const inputs = linkers.map((each) => this.#stamp(each))
-    return this.#queries.ask({ kind: 'Mach-O linker', inputs, dependsOn: 'nothing', argv: [linker], parse })
-  }
-
-  #stamp(path: string): readonly unknown[] {
-    const stat = this.#table.stat(path)
-    if (typeof stat !== 'object') return [path]
-    const stamp = [path, stat.size, stat.mtimeMs, stat.ctimeMs]
-    return stat.period === undefined
-      ? stamp
-      : [...stamp, this.#table.content(this.#table.file(path))?.digest ?? sha256('')]
-  }
+function stampOf(table: PathTable, path: string): readonly unknown[] {
+  const stat = table.stat(path)
+  if (typeof stat !== 'object') return [path]
+  const stamp = [path, stat.size, stat.mtimeMs, stat.ctimeMs]
+  return stat.period === undefined ? stamp : [...stamp, table.content(table.file(path))?.digest ?? sha256('')]
 }
 
 /** The environment in which the node runs a driver in place of the user. */

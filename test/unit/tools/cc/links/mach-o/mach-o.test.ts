@@ -10,7 +10,7 @@ import { objectTimes, withObjectTimes, withoutUuid } from '../../../../../../src
 import { parseDependencyInfo } from '../../../../../../src/tools/cc/links/mach-o/dependency-info.ts'
 import { parseLinkerCommand } from '../../../../../../src/tools/cc/links/mach-o/linker-command.ts'
 import { LinkerVerdicts } from '../../../../../../src/tools/cc/links/mach-o/linker-verdicts.ts'
-import { type MachOLink, MachOLinkers } from '../../../../../../src/tools/cc/links/mach-o/mach-o-linkers.ts'
+import { findMachOLink, type MachOLink } from '../../../../../../src/tools/cc/links/mach-o/mach-o-linkers.ts'
 import { SimClock } from '../../../../../sim/clock.ts'
 import { SimRandom } from '../../../../../sim/random.ts'
 
@@ -93,14 +93,14 @@ describe("a Mach-O linker's command", () => {
 
   test('is refused with a variable that makes the linker write a log or other bytes', async () => {
     const files = { lstat: () => undefined, stat: () => undefined, read: () => undefined, list: () => undefined }
-    const linkers = new MachOLinkers({
+    const components = {
       table: new PathTable({ files, clock: systemClock }),
       processes: { ask: async () => undefined },
       queries: new Queries({ clock: systemClock }),
-    })
+    }
     for (const name of ['LD_TRACE_FILE', 'RC_UUID_SALT']) {
       const query = { compiler: 'cc', args: [], cwd: '/', env: new Map([[name, '1']]) }
-      assert.equal(await linkers.find(query), `the variable ${name} is set`)
+      assert.equal(await findMachOLink(components, query), `the variable ${name} is set`)
     }
   })
 })
