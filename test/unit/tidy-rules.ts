@@ -23,7 +23,7 @@ export const FAMILY_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/cli/selftest/explanations.ts': 'names the packages to install',
   'src/tools/cc/worker/equivalence-refusal.ts': 'lists the compiles for which each family is proven equivalent',
   'src/tools/cc/worker/equivalent-toolchains.ts': 'chooses the candidates for that proof',
-  'src/tools/cc/worker/program-compilers.ts': 'prefers gcc where the client asked for neither',
+  'src/tools/cc/worker/program-requests.ts': 'prefers gcc where the client asked for neither',
 }
 
 /** Whether code compares something with the name of a compiler family, or keeps a table by family. */

@@ -87,7 +87,8 @@ export function separateCalls(
 ): SeparateCalls | undefined {
   const { call, line } = parsed
   const calls = (line.mode === 'link' ? compilesAndLink : separateCompiles)(parsed, trailingHeaders(call, line))
-  return calls?.compiles.every((args) => isPlainCompile(parse({ ...call, args }))) ? calls : undefined
+  const isPlain = (part: Invocation) => part.kind === 'compile' && part.extraOutputs.length === 0
+  return calls?.compiles.every((args) => isPlain(parse({ ...call, args }))) ? calls : undefined
 }
 
 /** Splits `-c a.c b.c`. Drivers compile each source independently and continue after one that fails. */
@@ -107,10 +108,6 @@ function separateCompiles({ call, files, line }: ParsedCall, headers: readonly s
   if (!there || objects.size < compiled.length) return undefined
   const compiles = linesOfSources(args, names)?.slice(0, compiled.length)
   return compiles && { compiles, ...(headers.length > 0 && { headers: args.filter((arg) => !compiled.includes(arg)) }) }
-}
-
-function isPlainCompile(invocation: Invocation): boolean {
-  return invocation.kind === 'compile' && invocation.extraOutputs.length === 0
 }
 
 /**

@@ -28,8 +28,9 @@ const SHIPPED_VARIABLES: ReadonlySet<string> = new Set([
   'NIX_STORE', // Nix patches gcc to rewrite `__FILE__` below this directory.
 ])
 
-/** Variables that are only read locally. They affect which compiler runs, its options or its diagnostics format. */
-const RELEVANT_VARIABLES: readonly string[] = [
+const RELEVANT_VARIABLES: ReadonlySet<string> = new Set([
+  ...SHIPPED_VARIABLES,
+  // These are only read locally. They affect which compiler runs, its options or its diagnostics format.
   'BASH_ENV',
   ...['CCACHE_BASEDIR', 'CCACHE_CC', 'CCACHE_COMPILER', 'CCACHE_CONFIGPATH', 'CCACHE_DIR', 'CCACHE_PATH'],
   'COLORTERM',
@@ -54,14 +55,12 @@ const RELEVANT_VARIABLES: readonly string[] = [
   'TOOLCHAINS',
   'TZ',
   'XDG_CONFIG_HOME',
-]
+])
 
 /** Filters a call's `NAME=value` variables down to those that can affect the compile. */
 export function relevantEnvironment(variables: readonly string[]): readonly string[] {
-  return variables.filter((variable) => HEEDED_VARIABLES.has(variable.slice(0, variable.indexOf('='))))
+  return variables.filter((variable) => RELEVANT_VARIABLES.has(variable.slice(0, variable.indexOf('='))))
 }
-
-const HEEDED_VARIABLES = new Set([...SHIPPED_VARIABLES, ...RELEVANT_VARIABLES])
 
 export type Variable = readonly [name: string, value: string]
 

@@ -11,11 +11,9 @@ export type FileReader = Pick<SyncFiles, 'read'> &
 /** For a worker: the client has already checked its files, and the worker's disk is irrelevant to them. */
 export const NO_FILES: FileReader = { read: () => undefined, mayBeReplaced: () => true, exists: () => false }
 
-type Files = Pick<FileReader, 'identify'>
-
 /** Whether an output is the same file as an input or as another output, however their names are spelled. */
 export function outputsCollide(
-  files: Files,
+  files: FileReader,
   cwd: string,
   { inputs, outputs }: { readonly inputs: readonly string[]; readonly outputs: readonly string[] },
 ): boolean {
@@ -26,6 +24,6 @@ export function outputsCollide(
 }
 
 /** Whether a name leads to something other than a regular file. A pipe, for one, can be read only once. */
-export function isSpecialFile(files: Files, cwd: string, name: string): boolean {
+export function isSpecialFile(files: FileReader, cwd: string, name: string): boolean {
   return isDevice(name) || files.identify?.(inFolder(cwd, name), 'input')?.isRegular === false
 }

@@ -1,6 +1,8 @@
+import type { DiagnosticsFormat } from '../../../action/diagnostic-format.ts'
 import { mayTargetMsvc } from '../../../toolchain/targets.ts'
-import type { CompilerFamily } from '../../../toolchain/toolchain.ts'
+import type { CompilerFamily, Toolchain } from '../../../toolchain/toolchain.ts'
 import { FAMILIES } from '../families/families.ts'
+import type { CompileInvocation } from './invocation.ts'
 
 /** Whether the compiler records its options in the output, even those that only affect diagnostics or how it runs. */
 export function recordsOptions(family: CompilerFamily, args: readonly string[]): boolean {
@@ -17,6 +19,20 @@ export function recordsCommandLine(args: readonly string[]): boolean {
 /** Whether a compile may write CodeView, which records the front end's command line. `target` is the toolchain's. */
 export function writesCodeView(args: readonly string[], target: string): boolean {
   return args.some((arg) => arg.startsWith('-g')) && (args.includes('-gcodeview') || mayTargetMsvc(target, args))
+}
+
+/** Whether a compile's outputs record the colours and the width that its driver chooses at a terminal. */
+export function recordsTerminal({ family, mode, args }: CompileInvocation, { target }: Toolchain): boolean {
+  return FAMILIES[family].outputs.mayRecordTerminal && (mode === 'precompile' || writesCodeView(args, target))
+}
+
+/** For a compile's key: the options that a terminal adds, if the outputs record them. */
+export function terminalFacts(job: {
+  readonly invocation: CompileInvocation
+  readonly toolchain: Toolchain
+  readonly format?: DiagnosticsFormat | undefined
+}): readonly string[] {
+  return recordsTerminal(job.invocation, job.toolchain) ? (job.format?.args ?? ['unknown format']) : []
 }
 
 const RECORDS: ReadonlySet<string> = new Set([

@@ -1,5 +1,6 @@
 import type { RemoteRequest } from '../../../execution/remote/shipment.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
+import { argsWithoutLink } from '../calls/reading-options.ts'
 import type { DriverDefaults } from './driver-defaults.ts'
 import { compileOptions, selectsTarget } from './options.ts'
 
@@ -13,11 +14,10 @@ export function syntaxCheckArgs(invocation: CompileInvocation): readonly string[
   return ['-fsyntax-only', ...localArgs(invocation)]
 }
 
-function localArgs({ mode, options, language, source }: CompileInvocation): readonly string[] {
-  // A command that does not link keeps its linker options, so that clang still warns that they are unused.
-  const read = mode === 'link' ? options.filter(({ stage }) => stage !== 'link') : options
-  const used = read.filter(({ args: [name = ''] }) => !/^-(?:Wa,|Xassembler$)/.test(name))
-  return [...used.flatMap(({ args }) => args), '-x', language, source]
+function localArgs(invocation: CompileInvocation): readonly string[] {
+  const { options, language, source } = invocation
+  const used = options.filter(({ args: [name = ''] }) => !/^-(?:Wa,|Xassembler$)/.test(name))
+  return [...argsWithoutLink({ ...invocation, options: used }), '-x', language, source]
 }
 
 /** A compile request for a compatible compiler. Its paths are fixed, so that they are valid on every platform. */

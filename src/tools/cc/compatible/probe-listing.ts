@@ -1,6 +1,5 @@
 import { added, fields, list, nullable, number, type Shaped, text } from '../../../base/data/shape.ts'
 import { COMPATIBLE_VERDICTS_MAX } from '../../../base/limits/limits.ts'
-import type { ProbeState } from './qualifications.ts'
 
 /** One probe of a peer's compiler for `--compatible`. */
 const isProbeStatus = fields({
@@ -27,7 +26,3 @@ export const isProbeListing = fields({
   clang: added(isOwnClang),
 })
 export type ProbeListing = Shaped<typeof isProbeListing>
-
-export function probeStatus({ theirs, language, lto, state, failure }: ProbeState): ProbeStatus {
-  return { toolchain: theirs.id, language, lto, state, fault: failure?.fault ?? null, why: failure?.why ?? null }
-}

@@ -13,8 +13,8 @@ import { Drivers } from '../toolchain/drivers.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { driverQueries } from './driver-defaults.ts'
 import { earlyProbes } from './early-probes.ts'
-import { type ProbeListing, probeStatus } from './probe-listing.ts'
-import type { CompilerUse } from './qualifications.ts'
+import type { ProbeListing, ProbeStatus } from './probe-listing.ts'
+import type { CompilerUse, ProbeState } from './qualifications.ts'
 import { Qualifications } from './qualifications.ts'
 import type { CompatibleClient } from './run-probe.ts'
 import { probeRunner } from './run-probe.ts'
@@ -62,6 +62,10 @@ export function listProbes(qualifications: Qualifications, args: unknown): Probe
     probes: qualifications.states(build)?.map(probeStatus) ?? null,
     clang: used && { version: used.version, llvmMajor: llvmMajorOf(used) },
   }
+}
+
+function probeStatus({ theirs, language, lto, state, failure }: ProbeState): ProbeStatus {
+  return { toolchain: theirs.id, language, lto, state, fault: failure?.fault ?? null, why: failure?.why ?? null }
 }
 
 const namesBuild = fields({ build: text })

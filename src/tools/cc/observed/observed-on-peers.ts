@@ -1,3 +1,4 @@
+import { posix } from 'node:path'
 import { asBuffer } from '../../../base/data/bytes.ts'
 import { bytesOf } from '../../../base/data/content.ts'
 import { PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
@@ -6,6 +7,9 @@ import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { Accepted, DiagnosticsReader, RemotePlan } from '../../../contract/action.ts'
 import type { RemoteResult } from '../../../execution/remote/remote-result.ts'
 import { REFUSAL_REMEMBERED_MS } from '../../../execution/serving/peer-refusals.ts'
+import type { PathTable } from '../../../inputs/path-table.ts'
+import { folderRoute } from '../../../inputs/routes.ts'
+import type { Access } from '../../../observer/observer-log.ts'
 import { parseLog } from '../../../observer/observer-log.ts'
 import { OBSERVER_LOG } from '../../../protocols/compile.ts'
 import type { PeerId } from '../../../protocols/mesh.ts'
@@ -14,7 +18,7 @@ import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { namesAmong } from '../../shared/input-lists.ts'
 import { identifyCompile } from '../../shared/observed/compile-rules.ts'
 import type { Observation, ObservedAction } from '../../shared/observed/observed-action.ts'
-import { inputAccesses } from '../../shared/observed/observed-paths.ts'
+import { entryAt, foundAt, inputAccesses, realPathFinder } from '../../shared/observed/observed-paths.ts'
 import { namesProcessor } from '../../shared/observed/processor.ts'
 import { isShippedVariable } from '../calls/environment.ts'
 import { lacksOptionalOutput } from '../calls/expected-outputs.ts'
@@ -29,10 +33,10 @@ import { concreteArgs, runsOtherPrograms } from '../plans/concrete-call.ts'
 import { ParsedCompile } from '../plans/parsed-compile.ts'
 import type { PackedTree } from '../plans/tree-packer.ts'
 import { refusedByWorkers } from '../plans/worker-limits.ts'
+import { GatheredTree } from '../trees/gathered-tree.ts'
 import { baselineArgs, baselineOf, beyondBaseline } from './baseline.ts'
 import type { CcObserving, PortableOptions } from './components.ts'
 import { OBSERVED_ON_WORKER } from './observable-options.ts'
-import { firstBeyondTree, namedDirectories, probedDirectories, withDirectories } from './tree-coverage.ts'
 
 type Components = CcComponents & CcObserving
 
@@ -194,4 +198,52 @@ async function confirmed(
   const whole = { accesses: [...baseline.accesses, ...accesses], variables: [...baseline.variables, ...variables] }
   const identity = await identifyCompile(table, observed, result, { ...baseline, ...whole })
   return 'reason' in identity ? 'inputs-changed' : { result, identity, readFrom: 'copies' }
+}
+
+/** The first access that a worker's copy of the tree would not answer as this machine does. */
+function firstBeyondTree(table: PathTable, { shipment }: PackedTree, accesses: readonly Access[]): Access | undefined {
+  const pass = table.passes.begin()
+  const realPath = realPathFinder(table)
+  const digests = new Map(shipment.tree.files.map(({ path, digest }) => [path, digest]))
+  return accesses.find(({ kind, found, path }) => {
+    if (found !== foundAt(table, path, pass)) return true
+    if (found === 'folder') return kind === 'open' // A tree has only some of a directory's entries.
+    const entry = entryAt(table, path, pass)
+    if (found !== 'file') return entry.state !== 'absent' // A pipe or an unreadable file is not missing.
+    const sent = digests.get(realPath(entry))
+    return kind === 'execute' || sent === undefined || sent !== table.content(entry)?.digest
+  })
+}
+
+/** The directories in which the scanner has found nothing. A tree omits them. */
+function probedDirectories(packed: PackedTree): readonly string[] {
+  return packed.inputs().probed.map(({ folder }) => folder.path)
+}
+
+/** The directories that some arguments name, also as in `-isystem/opt/rocm` and `-Wp,-Isdk`. */
+function namedDirectories(table: PathTable, args: readonly string[], cwd: string): readonly string[] {
+  const pass = table.passes.begin()
+  return args
+    .flatMap((arg) => arg.split(/[,=]/))
+    .map((part) => posix.resolve(cwd, part.replace(/^-(?:I|isystem|iquote|idirafter|[\w-]+)/, '')))
+    .filter((path) => table.folderIdentity(path, pass) !== undefined)
+}
+
+/**
+ * Adds directories, without their contents. A compiler would stop at a missing directory,
+ * without showing which file it wanted there.
+ */
+function withDirectories(table: PathTable, packed: PackedTree, paths: readonly string[]): PackedTree {
+  const pass = table.passes.begin()
+  const gathered = new GatheredTree(table.newMark())
+  for (const path of new Set(paths)) gathered.enter(folderRoute(table, table.folder(path), pass))
+  const { files, links, folders, absent } = packed.shipment.tree
+  const added = gathered.done()
+  const tree = {
+    files,
+    links: [...new Map([...added.links, ...links].map((link) => [link.path, link])).values()],
+    folders: [...new Set([...folders, ...added.folders])],
+    absent,
+  }
+  return { ...packed, shipment: { ...packed.shipment, tree } }
 }

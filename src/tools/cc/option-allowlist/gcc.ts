@@ -51,8 +51,7 @@ export const GCC_OPTIONS = optionTable(UNSUPPORTED_OPTIONS, SHARED_OPTIONS, [
   { glued: '-fmodule-mapper= -fdeps-file= -fdeps-target=', role: 'modules' },
   { glued: '-fdeps- -flang-info-', local: 'modules' },
   { none: '-fpreprocessed', stage: 'compile', trait: 'preprocessed-input' },
-  { none: '-fdirectives-only -fdebug-cpp', local: 'unknown-option' },
-  { none: '-fno-directives-only', local: 'unknown-option' },
+  { none: '-fdirectives-only -fdebug-cpp -fno-directives-only', local: 'unknown-option' },
   { none: '-traditional -no-integrated-cpp', local: 'unknown-option' },
   { glued: '--completion= -fhelp=', none: '-fhelp -ftarget-help -fversion', role: 'ask' },
 

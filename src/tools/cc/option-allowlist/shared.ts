@@ -14,17 +14,15 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
   { none: '-v --verbose', local: 'not-a-compile' },
 
   // --- handled by the parser
-  { either: '-o', role: 'output' },
-  { next: '--output', glued: '--output=', role: 'output' },
+  { either: '-o', next: '--output', glued: '--output=', role: 'output' },
   { either: '-x', role: 'language' },
   { next: '-arch', role: 'architecture' },
   { none: '-MD -MMD -MP', either: '-MF -MT -MQ', role: 'dependencies' },
   { glued: '-Wp,', next: '-Xpreprocessor', role: 'preprocessor-args' },
-  { glued: '-Wa,', role: 'assembler-args' },
+  { glued: '-Wa,', next: '-Xassembler', role: 'assembler-args' },
 
   // --- read by the preprocessor alone
-  { either: '-D -U', stage: 'macro', paths: 'none' },
-  { none: '-undef', stage: 'macro', paths: 'none' },
+  { either: '-D -U', none: '-undef', stage: 'macro', paths: 'none' },
   { either: '-I -iquote', stage: 'preprocess', paths: 'headers' },
   { either: '-isystem -idirafter', stage: 'preprocess', paths: 'system-headers' },
   { either: '-iprefix -iwithprefix -iwithprefixbefore', stage: 'preprocess' },
@@ -73,8 +71,7 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
   { none: '-fstack-usage', stage: 'compile', writes: '.su' },
   { glued: '-save-temps --save-temps -fdump -fopt-info', local: 'extra-output' },
   { glued: '-fcompare-debug -fsave-optimization-record', local: 'extra-output' },
-  { glued: '-ftime-report -ftime-trace -fmem-report', local: 'extra-output' },
-  { glued: '-fdiagnostics-format=', local: 'extra-output' },
+  { glued: '-ftime-report -ftime-trace -fmem-report -fdiagnostics-format=', none: '-time', local: 'extra-output' },
   {
     none: `-fdiagnostics-format=text -fdiagnostics-format=json -fdiagnostics-format=json-stderr
       -fdiagnostics-format=sarif-stderr -fdiagnostics-format=clang -fdiagnostics-format=msvc`,
@@ -82,7 +79,6 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
     paths: 'none',
     needsTree: 'extra-output',
   },
-  { none: '-time', local: 'extra-output' },
 
   // --- written into the object, or depending on this machine
   { none: '-frecord-gcc-switches -fverbose-asm', ...treeInOneCall('recorded-command-line') },
@@ -94,8 +90,7 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
   { glued: '-fexec-charset= -fwide-exec-charset=', stage: 'both', needsTree: 'host-specific' },
 
   // --- plugins, profiles, modules, precompiled headers
-  { glued: '-fplugin', local: 'plugin' },
-  { next: '-fplugin', local: 'plugin' },
+  { glued: '-fplugin', next: '-fplugin', local: 'plugin' },
   { none: '--coverage -coverage -ftest-coverage', writes: '.gcno', ...treeInOneCall('profile') },
   { none: '-fprofile-arcs -fprofile-generate -fprofile-values', ...treeInOneCall('profile') },
   { none: '-fprofile-correction -fprofile-abs-path', ...treeInOneCall('profile') },
@@ -111,16 +106,13 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
   { none: '-Winvalid-pch', stage: 'both', paths: 'none', needsTree: 'precompiled-header' },
   { none: '-fpch-instantiate-templates', stage: 'both', needsTree: 'precompiled-header' },
 
-  // --- link-time optimization, offloading, assembler arguments
-  { glued: '-flto', stage: 'both', trait: 'one-call' },
-  { none: '-fwhole-program', stage: 'both', trait: 'one-call' },
+  // --- link-time optimization and offloading
+  { glued: '-flto', none: '-fwhole-program', stage: 'both', trait: 'one-call' },
   { glued: '-foffload -fopenmp-targets=', local: 'several-architectures' },
-  { next: '-Xassembler', role: 'assembler-args' },
 
   // --- read by the linker alone
-  { either: '-l -L -T', stage: 'link' },
   { next: '-Xlinker -u -z -e --entry', glued: '-Wl, -fuse-ld= -static-lib -shared-lib', stage: 'link' },
-  { none: '-s -t -static -rdynamic -symbolic', stage: 'link' },
+  { either: '-l -L -T', none: '-s -t -static -rdynamic -symbolic', stage: 'link' },
   { none: '-nostdlib -nostartfiles -nodefaultlibs -nolibc -nostdlib++', stage: 'link' },
   { none: '-shared -pie -no-pie -nopie -static-pie -r', stage: 'link', trait: 'one-call' },
 
@@ -129,8 +121,7 @@ export const SHARED_OPTIONS: readonly OptionRow[] = [
   { glued: '-m', stage: 'both', paths: 'none', known: HARMLESS_NAMES['-m'], plain: true },
   { glued: '-g', stage: 'both', known: HARMLESS_NAMES['-g'], plain: true },
   { none: '-g', stage: 'both', paths: 'none' },
-  { none: '-O -O0 -O1 -O2 -O3 -O4 -O5 -O6 -O7 -O8 -O9', stage: 'both', paths: 'none' },
-  { none: '-Os -Oz -Og -Ofast', stage: 'both', paths: 'none' },
+  { none: '-O -O0 -O1 -O2 -O3 -O4 -O5 -O6 -O7 -O8 -O9 -Os -Oz -Og -Ofast', stage: 'both', paths: 'none' },
   // `-W` is reserved for warnings, except for `-Wa,`, `-Wl,` and `-Wp,`, which have rows above.
   { glued: '-W', stage: 'both', paths: 'none', plain: true },
 ]

@@ -20,8 +20,12 @@ export function splitCompiles(
   { compiles, headers, link }: SeparateCalls,
 ): Split | undefined {
   const parts = compiles.map((args) => ({ args }))
+  const onlyCompiles: Split['serve'] = async (whole, run) => {
+    const results = await runInBatches(whole, parts, run, (result) => !hasDriverMessage(result))
+    return results !== undefined && endAsDriver(whole.launcher, results)
+  }
   if (headers !== undefined) return { logsParts: true, serve: compilesThenRest(components, parts, headers) }
-  if (link === undefined) return { logsParts: true, serve: onlyCompiles(parts) }
+  if (link === undefined) return { logsParts: true, serve: onlyCompiles }
   // The link would no longer name the private sources, so its LTO partitions could leave the machine.
   if (call.options.remote && components.privacy.ofJob({ call }) !== undefined) return undefined
   const serve = compilesThenRest(components, parts, link.args)
@@ -45,13 +49,6 @@ export function withTemporaries(
     } finally {
       claim.end()
     }
-  }
-}
-
-function onlyCompiles(parts: readonly Part[]): Split['serve'] {
-  return async (whole, run) => {
-    const results = await runInBatches(whole, parts, run, (result) => !hasDriverMessage(result))
-    return results !== undefined && endAsDriver(whole.launcher, results)
   }
 }
 

@@ -1,12 +1,14 @@
 import type { DiagnosticsFormat } from '../../../action/diagnostic-format.ts'
+import type { TreeFile } from '../../../action/input-tree.ts'
 import { lazy } from '../../../base/collections/memoize.ts'
+import { sha256 } from '../../../base/data/digest.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { whyNothingToStore } from '../../../cache/cacheable.ts'
 import { InputCheck } from '../../../cache/inputs/input-check.ts'
 import { joinPaths, pathsIn } from '../../../cache/inputs/input-paths.ts'
 import { plainForm } from '../../../cache/lookup.ts'
 import { unlessProven } from '../../../cache/uncached.ts'
-import type { CachingPlan, DiagnosticsReader, Produced } from '../../../contract/action.ts'
+import type { Action, CachingPlan, DiagnosticsReader, Produced } from '../../../contract/action.ts'
 import type { Planned, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
 import { writeFiles } from '../../../execution/planning/delivery.ts'
@@ -14,11 +16,14 @@ import { unnoted, waitUnnoted } from '../../../inputs/dependencies.ts'
 import { Variables } from '../../../inputs/variables.ts'
 import { KEEPS_RIGHTS } from '../../../protocols/launcher-messages.ts'
 import type { CompilerCall } from '../calls/invocation.ts'
+import { hasRandomName, type RandomNames, randomNamesOf } from '../calls/random-names.ts'
 import type { CcComponents } from '../components.ts'
 import { FAMILIES } from '../families/families.ts'
-import { actionKey } from '../keys/action-key.ts'
+import { type ActionDescription, actionKey } from '../keys/action-key.ts'
+import { identityOf, withFailures } from '../keys/identity.ts'
+import { storedObject } from '../keys/test-results.ts'
 import { type LinkKeys, QUOTED_SOURCES_MAX } from '../links/link-results.ts'
-import { quotedSources } from '../links/quoted-sources.ts'
+import { quotedSources, quotesSource } from '../links/quoted-sources.ts'
 import type { KnownCall } from './concrete-call.ts'
 import { readerOf, readerWithUnknownFormat } from './diagnostics.ts'
 import type { LinkJob } from './link-action.ts'
@@ -31,7 +36,6 @@ import {
   ReportedLink,
   withMessages,
 } from './link-action.ts'
-import { planTestLink } from './test-link-plan.ts'
 
 type CachedLink = LinkJob & { readonly isWorthCaching: () => boolean }
 
@@ -74,9 +78,9 @@ async function planCached(
   components: CcComponents,
   job: CachedLink,
 ): Promise<Omit<Planned, 'subject' | 'isCompile'> | undefined> {
-  const { call, toolchain, link, links } = job
+  const { call, link, links } = job
   const { cwd } = call.hello
-  const { output, args } = link
+  const { output } = link
   const named = await linkAction(components, job)
   if (named === undefined || call.launcher === undefined || !mayWrite(components, cwd, named.outputs)) return undefined
   const reported = named.machO && new ReportedLink(components, links, named.machO, cwd)
@@ -99,11 +103,8 @@ async function planCached(
   return {
     kind: 'action',
     action: {
-      command: { toolchain: toolchain.id, args, cwd, env: [], outputs },
+      ...actionFor(job, outputs),
       localArgs: reported?.args,
-      inputs: undefined,
-      outputs: outputs.map((path) => ({ path, kind: path === output ? 'program' : 'text' })),
-      size: { source: step, bytes: 0 },
       identity: { ...plainForm(outputs), key, description, step: { cwd, source: '', output } },
     },
     policy: {
@@ -125,6 +126,15 @@ async function planCached(
       const modeOf = (path: string) => (path === output ? 0o777 : 0o666 | KEEPS_RIGHTS)
       return result !== undefined && writeFiles(components, modeOf, launcher, { ...produced, result }, note)
     },
+  }
+}
+
+function actionFor({ call: { hello }, toolchain, link }: LinkJob, outputs: readonly string[]): Action {
+  return {
+    command: { toolchain: toolchain.id, args: link.args, cwd: hello.cwd, env: [], outputs },
+    inputs: undefined,
+    outputs: outputs.map((path) => ({ path, kind: path === link.output ? 'program' : 'text' })),
+    size: { source: inFolder(hello.cwd, link.output), bytes: 0 },
   }
 }
 
@@ -183,6 +193,78 @@ function linkCaching(
       if (keys !== undefined && (verdict === true || (await verdict))) await links.results.store(keys, result, costMs)
     },
   }
+}
+
+/** Plans the link of a configure test whose object was compiled separately, as in CMake. Undefined if it is not cached. */
+async function planTestLink(components: CcComponents, job: LinkJob): Promise<Planned | undefined> {
+  const { call, toolchain, link } = job
+  const { cwd, stderrIsTerminal } = call.hello
+  const { args, output } = link
+  const randomNames = randomNamesOf({ cwd, args })
+  // LTO objects hide the names, and so are never cached themselves.
+  if (stderrIsTerminal || (link.optimizes && randomNames.length > 0)) return undefined
+  const identify = async () => {
+    const action = await linkAction(components, job)
+    const description = action && withoutRandomNames(components, call, action, randomNames)
+    return description && { action, description, key: actionKey(description) }
+  }
+  const before = await identify()
+  if (before?.action.outputs.length !== 1 || !mayWrite(components, cwd, [output])) return undefined
+  const { action, description, key } = before
+  const check = new InputCheck(components, call.began)
+
+  async function isValid({ result, exitCode }: Produced): Promise<boolean> {
+    if (whyNothingToStore({ exitCode: 0, stdoutBytes: result.stdout.length }) !== undefined) return false
+    if (quotesSource(result.stderr) || (exitCode === 0 && !isDeliverable(components, call, action, result)))
+      return false
+    const present = await components.toolchains.byDriver(call.hello.compiler)
+    const now = present?.id === toolchain.id && (await action.isComplete()) ? await identify() : undefined
+    return now?.key === key && check.areUnchanged(now.action.paths)
+  }
+
+  return {
+    kind: 'action',
+    subject: call.hello.tool,
+    isCompile: false,
+    action: {
+      ...actionFor(job, [output]),
+      identity: withFailures(components.table, call, identityOf({ ...description, outputs: [output] })),
+    },
+    policy: {
+      where: 'local',
+      priority: 'build',
+      localReason: 'configure-test',
+      light: true,
+      cache: { lookup: 'local', store: 'later', isProbe: true, isPrivate: true },
+    },
+    // The key has the locale, so the messages are valid as they are.
+    reader: { ...readerWithUnknownFormat(call), isCommon: async () => true },
+    caching: {
+      watchInputs: () => check.watch(action.paths),
+      objection: (produced) => unlessProven(isValid(produced)),
+    },
+    deliver: (...delivery) => writeFiles(components, () => 0o777, ...delivery),
+  }
+}
+
+/** The link without its random names, which its objects contain, too. Undefined if they are in more than debug information. */
+function withoutRandomNames(
+  { table }: CcComponents,
+  call: Call,
+  action: LinkAction,
+  randomNames: RandomNames,
+): ActionDescription | undefined {
+  const description = withMessages(action, call, [])
+  const files: TreeFile[] = []
+  for (const file of description.tree.files) {
+    if (hasRandomName(file.path, randomNames)) {
+      const bytes = table.read(file.path, file.bytes)
+      const stored = bytes && sha256(bytes) === file.digest && storedObject(randomNames, bytes)
+      if (!stored) return undefined
+      files.push({ ...file, digest: sha256(stored) })
+    } else files.push(file)
+  }
+  return { ...description, tree: { ...description.tree, files }, randomNames }
 }
 
 /** Whether a link asks for full LTO, which runs on one core, from a compiler that also has ThinLTO. */

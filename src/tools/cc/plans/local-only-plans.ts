@@ -5,13 +5,14 @@ import { withStdoutAsOutput } from '../../../cache/compile-result.ts'
 import type { Action, CachePolicy, Outcome, RemotePlan } from '../../../contract/action.ts'
 import type { Planned, Untouched } from '../../../contract/tool.ts'
 import type { Call } from '../../../execution/calls/call.ts'
+import type { SplitInit } from '../../../execution/planning/parts.ts'
 import { splitInto } from '../../../execution/planning/parts.ts'
 import { unnoted } from '../../../inputs/dependencies.ts'
 import { reasonText } from '../../reasons.ts'
 import type { CompileInvocation, LocalInvocation } from '../calls/invocation.ts'
 import { randomNamesOf } from '../calls/random-names.ts'
+import { recordsTerminal, terminalFacts } from '../calls/recorded-options.ts'
 import type { CcComponents } from '../components.ts'
-import { recordsTerminal, terminalFacts } from '../diagnostics/recorded-terminal.ts'
 import { FAMILIES } from '../families/families.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
 import { compileIdentity, withFailures } from '../keys/identity.ts'
@@ -66,12 +67,9 @@ export async function planLocalOnly(
   if (tree === undefined || action.identity === undefined) return untouched(call, local)
   const identity = isProbe ? withFailures(components.table, call, action.identity) : action.identity
   const planned = { ...plan({ ...action, identity }, cache), onOutcome }
-  const remote = refusedByWorkers(call, tree.request.outputs)
-    ? undefined
-    : remoteList(components, compile, tree, siblings)
-  return remote
-    ? { ...planned, remote, policy: { ...planned.policy, where: 'any', timeoutMs: LIST_TIMEOUT_MS } }
-    : planned
+  const remote = !refusedByWorkers(call, tree.request.outputs) && remoteList(components, compile, tree, siblings)
+  if (!remote) return planned
+  return { ...planned, remote, policy: { ...planned.policy, where: 'any', timeoutMs: LIST_TIMEOUT_MS } }
 }
 
 /** Plans `-MM *.c` as one action for each source. A build waits for all of them before it starts, so peers are worth asking. */
@@ -89,12 +87,8 @@ export function planDependencyLists(
     plan: (part: Call) => planLocalOnly(components, { call: part, local, invocation, toolchain }, siblings),
   }))
   const note = call.options.announces ? announcedReason(local.reason, reasonText(local.reason, 'cc')) : undefined
-  const split = splitInto(parts, {
-    logsParts: false,
-    atOnce: LISTS_AT_ONCE,
-    combine: (launcher, results) => endAsDriver(launcher, results, note),
-  })
-  return { ...untouched(call, local), split }
+  const combine: SplitInit['combine'] = (launcher, results) => endAsDriver(launcher, results, note)
+  return { ...untouched(call, local), split: splitInto(parts, { logsParts: false, atOnce: LISTS_AT_ONCE, combine }) }
 }
 
 /** Plans a precompiled header. Reusing the stored one also makes every compile that includes it a cache hit. */

@@ -1,5 +1,4 @@
-import { type PathState, seenFolder, seenNothing } from '../../../base/files/path-states.ts'
-import type { SyncFiles } from '../../../base/files/sync-files.ts'
+import { seenFolder, seenNothing } from '../../../base/files/path-states.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import type { Invocation } from '../calls/invocation.ts'
 import type { CcComponents } from '../components.ts'
@@ -13,7 +12,10 @@ export async function seesTheSame(
 ): Promise<boolean> {
   const compilers = toolchains.pathStatesOf({ compiler: hello.compiler, cwd: hello.cwd, env })
   if (compilers === undefined || launcher === undefined) return false
-  const languages = CATALOGUES.map((path) => stateOf(path, table))
+  const languages = CATALOGUES.map((path) => {
+    const found = table.stat(path)
+    return typeof found === 'object' ? seenFolder(path, found) : seenNothing(path)
+  })
   return launcher.sees([...compilers, ...languages, ...tree.pathStates()])
 }
 
@@ -32,8 +34,3 @@ export function seenFromElsewhere(invocation: Invocation, given: readonly string
 
 /** The directories of translations and locales, which decide how diagnostics look. */
 const CATALOGUES = ['/usr/share/locale', '/usr/lib/locale']
-
-function stateOf(path: string, files: Pick<SyncFiles, 'stat'>): PathState {
-  const found = files.stat(path)
-  return typeof found === 'object' ? seenFolder(path, found) : seenNothing(path)
-}

@@ -14,7 +14,7 @@ const isMismatch = fields({ source: text, file: text })
 export type Mismatch = Shaped<typeof isMismatch>
 export const isMismatchList = list(isMismatch, MISMATCHES_MAX)
 
-export type ScannerChecksComponents = SavedStateComponents & { readonly nodeState?: NodeState }
+type ScannerChecksComponents = SavedStateComponents & { readonly nodeState?: NodeState }
 
 /** Remembers the sources for which the compiler has shown an input tree to be of no use. */
 export class ScannerChecks {

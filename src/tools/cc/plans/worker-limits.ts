@@ -2,8 +2,6 @@ import { firstGuarded } from '../../../action/shown-paths.ts'
 import type { Policy } from '../../../contract/action.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 
-type LocalPolicy = Pick<Policy, 'where' | 'localReason' | 'localCause'>
-
 /**
  * Keeps a call local if workers would refuse it to protect themselves. That says nothing against caching it.
  * `guardedFile` is an input that no worker takes.
@@ -12,7 +10,7 @@ export function refusedByWorkers(
   { hello: { cwd } }: Call,
   outputs: readonly string[],
   guardedFile?: string,
-): LocalPolicy | undefined {
+): Partial<Policy> | undefined {
   const guarded = firstGuarded(cwd, ['.', ...outputs]) ?? guardedFile
   return guarded === undefined ? undefined : { where: 'local', localReason: 'system-folder', localCause: guarded }
 }

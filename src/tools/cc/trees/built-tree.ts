@@ -74,7 +74,8 @@ interface TreeAccessorsInit extends FoundTree {
 export function treeAccessors(disk: Pick<Reads, 'read'>, init: TreeAccessorsInit): TreeAccessors {
   const { tree, examined, searched } = init
   const { files, foundAs } = init.included
-  const opened = isEqual(files, examined.files) ? examined.files : files.slice()
+  const isSame = files.length === examined.files.length && files.every((entry, at) => entry === examined.files[at])
+  const opened = isSame ? examined.files : files.slice()
   return {
     bytes(index) {
       const file = tree.files[index]
@@ -94,10 +95,6 @@ export function usesOf(closure: IncludeClosure) {
   const { namesFiles, namesFunctions, marksSystem, includesByPath, linePaths, computesLinePath } = closure
   const naming = { namesFiles, namesFunctions, marksSystem, includesByPath, linePaths, computesLinePath }
   return { usesDate, usesTime, usesTimestamp, absoluteLookups, assemblesFiles, ...naming }
-}
-
-function isEqual(a: readonly FileEntry[], b: readonly FileEntry[]): boolean {
-  return a.length === b.length && a.every((entry, index) => entry === b[index])
 }
 
 /** The last observed state of every path that a tree was derived from. While these are unchanged, so is the tree. */

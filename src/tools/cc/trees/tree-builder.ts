@@ -236,7 +236,9 @@ class RememberingTreeBuilder implements TreeBuilder {
     if (cached) return cached
     return after(this.#precompiledInputs(invocation, context, pass), (precompiled) => {
       if (precompiled === undefined) return unfit('unreadable', invocation.precompiled[0])
-      const linked = context.linked ? this.#linked(invocation, context, pass) : NOTHING_LINKED
+      const { toolchain, compiler, cwd, env } = context
+      const link = { toolchain: toolchain.id, compiler, invocation, cwd, env, pass }
+      const linked = context.linked ? this.#links.find(link) : NOTHING_LINKED
       return after(linked, (links) => {
         if (links === undefined) return unfit('link')
         const asked = { precompiled, linked: links, reportedIncludes: undefined, onBlocked: context.onBlocked }
@@ -293,10 +295,6 @@ class RememberingTreeBuilder implements TreeBuilder {
   #precompiledInputs({ precompiled, language }: CompileInvocation, { compiler, cwd }: TreeContext, pass: number) {
     const query = { names: precompiled, compiler, language, cwd, pass }
     return precompiled.length === 0 ? [] : precompiledInputs(this.#components, query)
-  }
-
-  #linked(invocation: CompileInvocation, { toolchain, compiler, cwd, env }: TreeContext, pass: number) {
-    return this.#links.find({ toolchain: toolchain.id, compiler, invocation, cwd, env, pass })
   }
 }
 

@@ -13,8 +13,7 @@ import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { servesLto } from '../toolchain/shipped-files.ts'
 import { ccRules } from './compile-rules.ts'
 import { EquivalentToolchains } from './equivalent-toolchains.ts'
-import { programCompiler } from './program-compilers.ts'
-import { programRequests } from './program-requests.ts'
+import { programCompiler, programRequests } from './program-requests.ts'
 
 /** Serves compiles, also with equivalent toolchains, and the whole programs of `hgbuild --target`. */
 export function ccWorker(host: WorkerHost): ToolWorker {
