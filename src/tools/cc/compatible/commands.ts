@@ -74,5 +74,5 @@ const FIXED_ARGS = [
 /** Whether a warning is an error is for the client's compiler to say. */
 function withoutErrors(arg: string): readonly string[] {
   if (arg === '-Werror') return []
-  return [arg === '-pedantic-errors' ? '-pedantic' : arg.replace(/^-Werror[=-]/, '-W')]
+  return [arg === '-pedantic-errors' ? '-pedantic' : arg.replace(/^-W(?:error|fatal-errors)[=-]/, '-W')]
 }

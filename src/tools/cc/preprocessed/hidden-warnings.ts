@@ -97,7 +97,7 @@ function hidesNullabilityWarnings(
 }
 
 const WARNING_OFF = '-Wno-nullability-completeness'
-const ABOUT_WARNING = /^-W(?:everything|(?:no-|error=)?nullability-completeness.*)$/
+const ABOUT_WARNING = /^-W(?:everything|(?:no-|error=|fatal-errors[=-])?nullability-completeness.*)$/
 /** The keywords, and the macros of Apple's SDKs that expand to them, such as `NS_ASSUME_NONNULL_BEGIN`. */
 const OBJECTIVE_C_ANNOTATION = /nonnull|nullab(?:le|ility)|null_(?:unspecified|resettable)/i
 /** In C and C++, `nonnull` alone is an unrelated attribute. */

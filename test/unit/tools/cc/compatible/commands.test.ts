@@ -54,6 +54,11 @@ suite("the worker's command for Apple's clang", () => {
     )
   })
 
+  test('makes no group of warnings fatal', () => {
+    const { args } = commandFor(17, '-Wfatal-errors=shadow -c a.c')
+    assert.ok(args.includes('-Wshadow') && !args.includes('-Wfatal-errors=shadow'))
+  })
+
   test("has nothing of the SDK, the preprocessor or Apple's own options, and makes no warning an error", () => {
     const unwanted =
       /^-(?:arch|isysroot|mmacosx|I|D|MMD|Werror|pedantic-errors|fstack-check|mdarwin|clang-vendor|mllvm)/

@@ -24,12 +24,10 @@ test('there are no nullability warnings to hide in system headers and the main f
 test('there are no nullability warnings to hide if the last option about them turns them off', () => {
   const off = '-Wno-nullability-completeness'
   assert.ok(!hidesNullabilityWarnings({ args: [off], language: 'objective-c' }, inHeader('1')))
-  assert.ok(
-    hidesNullabilityWarnings(
-      { args: [off, '-Werror=nullability-completeness'], language: 'objective-c' },
-      inHeader('1'),
-    ),
-  )
+  for (const on of ['-Werror=', '-Wfatal-errors=', '-Wfatal-errors-']) {
+    const args = [off, `${on}nullability-completeness`]
+    assert.ok(hidesNullabilityWarnings({ args, language: 'objective-c' }, inHeader('1')), on)
+  }
 })
 
 test('C has the same annotations, but the nonnull attribute is not one of them', () => {
