@@ -23,6 +23,12 @@ export function isSilence(error: unknown): boolean {
 /** Queries the local node. Undefined if none is running; rejects with `AgentError` on an unexpected answer. */
 export type AskAgent = <T>(question: string, shape: Shape<T>, args?: unknown, maxMs?: number) => Promise<T | undefined>
 
+/** What it takes to poll the local node. */
+export interface NodeClient {
+  readonly ask: AskAgent
+  readonly clock: Clock
+}
+
 /** Accepts any answer; for queries that are sent only for their side effect. */
 export function isAnything(answer: unknown): answer is unknown {
   return answer !== undefined

@@ -31,12 +31,10 @@ export function mainHelp(sections: CommandSections, name: string, manual: string
 /** What `hg help all` prints. */
 export function commandList(sections: CommandSections, name: string): string {
   const width = termWidth(commandRows(Object.values(sections).flat()))
-  return [
-    `Usage: ${name} COMMAND [OPTIONS]\n`,
-    ...Object.entries(sections).map(
-      ([title, commands]) => `${title}:\n${helpTable(commandRows(commands), name, width)}`,
-    ),
-  ].join('\n')
+  const tables = Object.entries(sections).map(
+    ([title, all]) => `${title}:\n${helpTable(commandRows(all), name, width)}`,
+  )
+  return [`Usage: ${name} COMMAND [OPTIONS]\n`, ...tables].join('\n')
 }
 
 /** The help of a group such as `hg node`. */
@@ -47,15 +45,12 @@ export function groupHelp(commands: readonly Command[], words: readonly string[]
 
 /** The help of one command. */
 export function commandHelp({ words, summary, notes, flags, argument, trailing }: Command, name = 'hg'): string {
-  const shown = [...flags, HELP_FLAG].filter((flag) => !flag.hidden)
+  const rows = [...flags, HELP_FLAG].filter(({ hidden }) => !hidden).map(({ usage, help }): Row => [usage, help])
   const usage = [name, ...words, ...(argument === undefined ? [] : [argument])].join(' ')
   return [
     wrapLines(`hg ${words.join(' ')}: ${summary}`, name),
     `Usage: ${usage} [OPTIONS]${trailing === undefined ? '' : ` [-- ${trailing}]`}\n`,
-    helpTable(
-      shown.map((flag) => [flag.usage, flag.help]),
-      name,
-    ),
+    helpTable(rows, name),
     ...(notes === undefined ? [] : [wrapLines(notes, name)]),
   ].join('\n')
 }

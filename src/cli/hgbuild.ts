@@ -8,11 +8,10 @@ import { ENCODING_VARIABLE, NO_ENCODING_VARIABLE } from '../base/launcher/launch
 import { systemRandom } from '../base/random.ts'
 import { MADE_BY_PEERS } from '../toolchain/targets.ts'
 import { agentOf, holdBuild } from './agent-client.ts'
-import { startBuildSpawner } from './build/build-spawner.ts'
 import { descriptorsToPass, openDescriptors } from './build/descriptors.ts'
 import { ignoreSignals, inProcessState, takeProcessState } from './build/process-state.ts'
 import type { Screen } from './build/progress-line.ts'
-import { endAs, runCommand } from './build/run-command.ts'
+import { endAs, runCommand, startBuildSpawner } from './build/run-command.ts'
 import { runHgbuild } from './build/run-hgbuild.ts'
 import { commandName, naming } from './command-name.ts'
 import { currentFolder } from './current-folder.ts'
@@ -20,12 +19,12 @@ import { inForeground } from './nodes/processes.ts'
 import { chooseStateDirectory } from './nodes/state-directory.ts'
 import { packageVersion } from './package-folder.ts'
 import { CompilersFolder } from './wrappers/compilers-folder.ts'
-import { launcherProgram } from './wrappers/launcher-program.ts'
 import { linksPrograms } from './wrappers/links-programs.ts'
+import { launcherProgram } from './wrappers/programs-in-path.ts'
 
 // Entry point of `hgbuild`, for the cases that the native launcher cannot handle alone.
 
-const { env } = process
+const { env, platform } = process
 if (NO_ENCODING_VARIABLE in env) for (const name of [ENCODING_VARIABLE, NO_ENCODING_VARIABLE]) delete env[name]
 const state = takeProcessState(env)
 const ignored = state?.ignored ?? []
@@ -40,8 +39,7 @@ const cwd = currentFolder()
 function write(descriptor: number, text: string): void {
   try {
     // A Windows console would interpret raw bytes in its own code page.
-    if (process.platform === 'win32' && isatty(descriptor))
-      (descriptor === 1 ? process.stdout : process.stderr).write(text)
+    if (platform === 'win32' && isatty(descriptor)) (descriptor === 1 ? process.stdout : process.stderr).write(text)
     else writeSync(descriptor, text)
   } catch {
     // Closed or full. The build's exit code matters more than our message.
@@ -60,7 +58,7 @@ function outputOf(program: string, option: string): string {
 const screen: Screen = {
   isForeground: inForeground,
   beforeSuspension: (listener) => {
-    if (process.platform === 'win32' || ignored.includes(constants.signals.SIGTSTP)) return
+    if (platform === 'win32' || ignored.includes(constants.signals.SIGTSTP)) return
     const suspend = () => {
       listener()
       process.off('SIGTSTP', suspend).kill(process.pid, 'SIGTSTP') // Returns when this process is resumed.
@@ -81,24 +79,19 @@ const writeMessage = naming(
 )
 
 async function main(): Promise<void> {
-  const stateDirectory = await chooseStateDirectory({
-    platform: process.platform,
-    env,
-    cwd,
-    clock: systemClock,
-    startsNode: true,
-  })
+  const clock = systemClock
+  const stateDirectory = await chooseStateDirectory({ platform, env, cwd, clock, startsNode: true })
   const launcher = launcherProgram()
   const ending = await runHgbuild(
     {
-      clock: systemClock,
+      clock,
       random: systemRandom,
-      ask: agentOf(stateDirectory, systemClock),
+      ask: agentOf(stateDirectory, clock),
       holdBuild: (build) => holdBuild(stateDirectory, build),
       startSpawner: (build) =>
-        launcher && process.platform !== 'win32' ? startBuildSpawner(launcher.file, stateDirectory, build) : undefined,
+        launcher && platform !== 'win32' ? startBuildSpawner(launcher.file, stateDirectory, build) : undefined,
       terminal: { out: (text) => write(1, printableLines(text)), err: writeMessage },
-      compilers: new CompilersFolder({ clock: systemClock, random: systemRandom }, { stateDirectory, launcher }),
+      compilers: new CompilersFolder({ clock, random: systemRandom }, { stateDirectory, launcher }),
       run: (given) => {
         const command = { ...given, descriptors, ignored }
         return runCommand(state && launcher ? inProcessState(state, launcher.file, command) : command)

@@ -38,12 +38,8 @@ export function parseCall(command: Command, rest: readonly string[]): CommandCal
   const given = command.joinsWords && input.length > 0 ? [input.join(' ')] : input
   const [argument, extra] = command.argument === undefined ? [undefined, ...given] : given
   if (extra !== undefined) throw usage(command, `unexpected argument '${extra}' for \`hg ${command.words.join(' ')}\``)
-  return {
-    flags: Object.fromEntries(entries),
-    argument,
-    ...(dashes >= 0 && { trailing: rest.slice(dashes + 1) }),
-    words: rest,
-  }
+  const trailing = dashes >= 0 && { trailing: rest.slice(dashes + 1) }
+  return { flags: Object.fromEntries(entries), argument, ...trailing, words: rest }
 }
 
 /** meow would take a value that begins with a dash for a flag. Only the command's own flags are never values. */
@@ -90,15 +86,10 @@ function meowFlag({ shape, short }: Flag) {
 function unknownFlag(command: Command, key: string, known: readonly Flag[]): CommandError {
   const dashed = key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
   const name = dashed.length === 1 ? `-${dashed}` : `--${dashed}`
-  const suggestion = nearest(
-    dashed,
-    known.filter((flag) => !flag.hidden).map((flag) => flag.name),
-  )
-  return usage(
-    command,
-    `\`hg ${command.words.join(' ')}\` has no option ${name}`,
-    suggestion === undefined ? EQUIVALENTS.get(name) : `did you mean --${suggestion}?`,
-  )
+  const documented = known.filter((flag) => !flag.hidden).map((flag) => flag.name)
+  const suggestion = nearest(dashed, documented)
+  const hint = suggestion === undefined ? EQUIVALENTS.get(name) : `did you mean --${suggestion}?`
+  return usage(command, `\`hg ${command.words.join(' ')}\` has no option ${name}`, hint)
 }
 
 function unknownCommand(argv: readonly string[], words: readonly string[], choices: ReadonlySet<string>): CommandError {

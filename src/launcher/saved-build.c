@@ -25,7 +25,7 @@ static bool is_volatile(const char *variable) {
   return false;
 }
 
-/* Mirrors `savedCall` in src/cli/build/saved-calls.ts. */
+/* Mirrors `savedCall` in src/cli/build/saved-builds.ts. */
 static void name_call(const struct call *call, const char *cwd, char name[DIGEST_HEX_BYTES]) {
   struct sha256 hash = begin_sha256();
   const char *head[] = {call->compiler, cwd, file_view(), text("%zu", list_length(call->args))};

@@ -36,18 +36,14 @@ export function startHistory(
   return { history, recorder }
 }
 
-/** The mesh's activity for this machine's user, and for the web page, which other machines may be allowed to read. */
-export interface Activities {
-  readonly forUser: MeshActivity
-  readonly forPages: MeshActivity
-  readonly isPageLocal: boolean
-}
-
-/** Serves this node's build activity to peers, except what is private, and returns clients for theirs. */
+/**
+ * Serves this node's build activity to peers, except what is private, and returns clients for theirs:
+ * one for this machine's user, and one for the web page, which other machines may be allowed to read.
+ */
 export function shareActivity(
   { clock, settings }: NodeBasics,
   { mesh, sessions, peers, jobs, history, recorder, privacy, nameOf }: NodeParts,
-): Activities {
+) {
   const self = { id: mesh.self, name: settings.name }
   const week = () => {
     const { savedCpuMs, cpuMsByClient } = history.stats(firstDayOf(7, clock.wallTime()))

@@ -6,8 +6,7 @@ import { hostOf, hostPortOf } from './libp2p/discovery-addresses.ts'
 import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { Answers, NodeBasics } from './node-basics.ts'
 import type { NodeParts } from './node-parts.ts'
-import { FirstMeetings } from './rotation/first-meetings.ts'
-import { keyStore, receiveKey, rotateKey } from './rotation/key-rotation.ts'
+import { FirstMeetings, keyStore, receiveKey, rotateKey } from './rotation/key-rotation.ts'
 import type { RunningNode } from './running-node.ts'
 
 export interface Rotation extends Pick<RunningNode, 'rekeyed'> {

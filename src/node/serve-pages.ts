@@ -13,7 +13,7 @@ import type { MetricsComponents } from '../status/metrics.ts'
 import { metricsPage } from '../status/metrics-page.ts'
 import { pageFiles } from '../status/page-files.ts'
 import type { OwnPages } from '../status/pages.ts'
-import type { Activities } from './make-history.ts'
+import type { shareActivity } from './make-history.ts'
 import type { NodeBasics } from './node-basics.ts'
 import type { NodeParts } from './node-parts.ts'
 import { ensureHttpToken } from './settings/http-token.ts'
@@ -21,7 +21,7 @@ import { ensureHttpToken } from './settings/http-token.ts'
 export interface PagesParts extends NodeParts {
   readonly coordinator: Coordinator
   readonly own: OwnPages
-  readonly activity: Pick<Activities, 'forPages' | 'isPageLocal'>
+  readonly activity: ReturnType<typeof shareActivity>
   readonly headers: HeaderCostsComponents
   readonly metrics: MetricsComponents
   /** Directory of the built web page. */

@@ -9,11 +9,16 @@ import { type Clock, systemClock } from '../../src/base/clock.ts'
 import { silentLog as log } from '../../src/base/log.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import { refusalError } from '../../src/cli/nodes/join-with-code.ts'
-import { ATTEMPT_WINDOW_MS, ATTEMPTS_PER_HOST_MAX, AttemptLimit } from '../../src/node/invite/attempt-limit.ts'
 import { type InviteCode, preSharedKey } from '../../src/node/invite/code.ts'
 import { dialInviter, type JoinAttempt } from '../../src/node/invite/dial-inviter.ts'
 import { type InviterComponents, joinerHandler, NO_CODE } from '../../src/node/invite/exchange.ts'
-import { INVITATION_VALID_MS, Invitations } from '../../src/node/invite/invitations.ts'
+import {
+  ATTEMPT_WINDOW_MS,
+  ATTEMPTS_PER_HOST_MAX,
+  AttemptLimit,
+  INVITATION_VALID_MS,
+  Invitations,
+} from '../../src/node/invite/invitations.ts'
 import { type KeyOffer, TrustedNetwork } from '../../src/node/invite/trusted-network.ts'
 import { createLibp2pMesh } from '../../src/node/libp2p/libp2p-mesh.ts'
 

@@ -16,7 +16,7 @@ import { suite, type TestContext, test } from 'node:test'
 import { systemClock } from '../../src/base/clock.ts'
 import { systemRandom } from '../../src/base/random.ts'
 import { CompilersFolder } from '../../src/cli/wrappers/compilers-folder.ts'
-import type { LauncherProgram } from '../../src/cli/wrappers/launcher-program.ts'
+import type { LauncherProgram } from '../../src/cli/wrappers/programs-in-path.ts'
 import { describeResult, runCommand } from '../lab/command.ts'
 import { undo } from './undo.ts'
 

@@ -9,17 +9,11 @@ const isCommandList = list(
   Number.POSITIVE_INFINITY,
 )
 
-export interface BuildRecords {
-  /** Files to write, as asked for by `--trace` and `--compile-commands`. */
-  readonly trace: string | undefined
-  readonly compileCommands: string | undefined
-}
-
 /** Writes the trace and the compilation database, if requested. A failure is reported but does not fail the build. */
 export async function writeRecords(
   ask: AskAgent,
   build: string,
-  { trace, compileCommands }: BuildRecords,
+  { HG_TRACE: trace, HG_COMPILE_COMMANDS: compileCommands }: NodeJS.ProcessEnv,
   report: (line: string) => void,
 ): Promise<void> {
   const write = async (file: string | undefined, what: string, content: (file: string) => Promise<unknown>) => {

@@ -1,17 +1,14 @@
-import type { Clock } from '../../base/clock.ts'
 import { isOff } from '../../base/data/switches.ts'
 import { STORAGE_FLUSH_BUILD_MS } from '../../base/limits/storage-limits.ts'
 import { isInContainer } from '../../base/system/in-container.ts'
-import { namedDestinations } from '../../execution/privacy/named-destinations.ts'
+import { type NamedDestinations, namedDestinations } from '../../execution/privacy/named-destinations.ts'
 import { isStorageStatus, type StorageStatus } from '../../status/storage-listing.ts'
-import { type AskAgent, isAnything } from '../agent-client.ts'
-import { flushStorage, isSilent } from '../flush-storage.ts'
+import { isAnything, type NodeClient } from '../agent-client.ts'
 import { storageNotices, unfinishedUploads } from '../storage-notices.ts'
+import type { CommandInFolder } from '../wrappers/build-environment.ts'
 
-export interface EndedBuild {
+export interface EndedBuild extends Pick<CommandInFolder, 'cwd' | 'env'> {
   readonly build: string
-  readonly cwd: string
-  readonly env: NodeJS.ProcessEnv
   /** When it began, by `clock.now`. */
   readonly begun: number
   /** False after a signal, and for a single compile, which the storage must not delay. */
@@ -23,7 +20,7 @@ export interface EndedBuild {
  * summary's lines about the storage. Never rejects.
  */
 export async function finishStorage(
-  components: { readonly ask: AskAgent; readonly clock: Pick<Clock, 'now' | 'sleep'> },
+  components: NodeClient,
   { build, cwd, env, begun, mayWait }: EndedBuild,
 ): Promise<readonly string[]> {
   const waits = mayWait && Boolean(env.CI) && !isOff(env.CI)
@@ -43,3 +40,38 @@ export async function finishStorage(
   const isUnfinished = waits && status.pending > 0
   return isUnfinished ? [...lines, `${unfinishedUploads(status)}; \`hg cache flush\` waits longer`] : lines
 }
+
+interface FlushInit {
+  readonly named: NamedDestinations
+  readonly timeoutMs: number
+  /** The build whose last calls are waited for first. */
+  readonly build?: string
+  /** Whether to stop waiting although uploads are pending. */
+  readonly givesUp: (status: StorageStatus) => boolean
+}
+
+const RETRY_MS = 1_000
+
+/** Waits until the node's uploads are done. Null if it has no storage, undefined without a node. */
+export async function flushStorage(
+  { ask, clock }: NodeClient,
+  { named, timeoutMs, build, givesUp }: FlushInit,
+): Promise<StorageStatus | null | undefined> {
+  const until = clock.now() + timeoutMs
+  for (;;) {
+    const status = await ask('storage', isStorageStatus, { waitFor: 'uploads', build, named })
+    if (!status || (status.isSettled && status.pending === 0) || clock.now() >= until || givesUp(status)) return status
+    if (status.isSettled) await clock.sleep(RETRY_MS) // Uploads keep failing.
+  }
+}
+
+function isSilent({ problems }: StorageStatus): boolean {
+  return problems.some(({ code }) => code === 'silent')
+}
+
+/** Whether uploads have stopped for a reason that waiting will not remove. */
+export function isRefused({ isSettled, problems }: StorageStatus): boolean {
+  return isSettled && problems.some(({ code }) => LASTING.has(code))
+}
+
+const LASTING: ReadonlySet<string> = new Set(['no-credentials', 'denied', 'no-bucket', 'full'])

@@ -5,7 +5,7 @@ import { ifThere } from '../../base/files/if-there.ts'
 import { agentFolders } from '../../base/launcher/agent-connection.ts'
 import { STATE_NAME } from '../../base/launcher/record-constants.ts'
 import { canObserve } from '../../observer/can-observe.ts'
-import type { LauncherProgram } from '../wrappers/launcher-program.ts'
+import type { LauncherProgram } from '../wrappers/programs-in-path.ts'
 
 export interface CacheCommandsInit {
   readonly launcher: LauncherProgram | undefined

@@ -12,9 +12,8 @@ interface BuildOption {
   readonly names: readonly string[]
   /** The environment variable that passes the option to the launcher, the agent and nested builds. */
   readonly variable: string
-  /** The variable's value, for an option that takes no argument. */
-  readonly value?: string
-  readonly argument?: { readonly name: string; readonly parse: (value: string, cwd: string) => string | undefined }
+  /** The variable's value. Without one, the option takes the name of a file. */
+  readonly value: string | undefined
   /** Set if the native launcher can apply it to a compiler call without starting Node.js. */
   readonly inLauncher?: true
   /** Markdown, for the manual and the man page. `--help` shows its first sentence. */
@@ -23,126 +22,80 @@ interface BuildOption {
 
 /** The options of `hgbuild`, apart from `--target`, which has no variable. */
 export const OPTIONS: readonly BuildOption[] = [
-  {
-    names: ['--no-remote'],
+  buildOption('--no-remote', 'HG_REMOTE=off', {
     inLauncher: true,
-    variable: 'HG_REMOTE',
-    value: 'off',
     help: 'Compile on this machine only, and [send nothing](usage.md#local-only-projects) to other machines. The local cache still works.',
-  },
-  {
-    names: ['--no-cache'],
+  }),
+  buildOption('--no-cache', 'HG_CACHE=off', {
     inLauncher: true,
-    variable: 'HG_CACHE',
-    value: 'off',
     help: 'Compile every file, even if the cache has its result.',
-  },
-  {
-    names: ['--recache'],
+  }),
+  buildOption('--recache', 'HG_CACHE=replace', {
     inLauncher: true,
-    variable: 'HG_CACHE',
-    value: 'replace',
     help: 'Compile every file, and [replace its cached result](cache.md#removing-a-wrong-result) in the whole mesh. Use it if you suspect that a cached result is wrong.',
-  },
-  {
-    names: ['--cache-commands'],
+  }),
+  buildOption('--cache-commands', 'HG_CACHE_COMMANDS=on', {
     inLauncher: true,
-    variable: 'HG_CACHE_COMMANDS',
-    value: 'on',
     help: 'Also cache the [other commands](commands.md) of make and ninja, such as libtool, generators and Fortran compilers. It works only on Linux.',
-  },
-  {
-    names: ['--shared-debug-info'],
+  }),
+  // Not HG_SHARED_DEBUG_INFO: a node that this build starts inherits that, and later builds have not opted in.
+  buildOption('--shared-debug-info', 'HG_DEBUG_INFO=shared', {
     inLauncher: true,
-    // Not HG_SHARED_DEBUG_INFO: a node that this build starts inherits that, and later builds have not opted in.
-    variable: 'HG_DEBUG_INFO',
-    value: 'shared',
     help: 'Reuse objects whose debug information names [other directories](cache.md#temporary-directories), such as the temporary ones of an earlier `pip install`.',
-  },
-  {
-    names: ['--verify'],
-    variable: 'HG_VERIFY',
-    value: 'on',
+  }),
+  buildOption('--verify', 'HG_VERIFY=on', {
     help: 'Also compile each file locally, and [report any difference](cache.md#checking-results) from the result of the other machine or the cache.',
-  },
-  {
-    names: ['--compatible'],
+  }),
+  buildOption('--compatible', 'HG_COMPATIBLE=on', {
     inLauncher: true,
-    variable: 'HG_COMPATIBLE',
-    value: 'on',
     help: 'Also use machines that have [another build of the same major version of clang](compatible.md), whose objects are valid but not the same as local ones. This is how Linux machines help a Mac.',
-  },
-  {
-    names: ['--no-compatible'],
-    variable: 'HG_COMPATIBLE',
-    value: 'off',
+  }),
+  buildOption('--no-compatible', 'HG_COMPATIBLE=off', {
     help: 'Use only compilers that are identical to yours, even if the node has the setting `compatible`.',
-  },
-  {
-    names: ['--no-fallback'],
+  }),
+  buildOption('--no-fallback', 'HG_FALLBACK=off', {
     inLauncher: true,
-    variable: 'HG_FALLBACK',
-    value: 'off',
     help: 'Fail with exit code 111 if no other machine can compile a file, instead of compiling it locally. This is meant for tests.',
-  },
-  {
-    names: ['--all-cores'],
-    variable: 'HG_ALL_CORES',
-    value: 'on',
+  }),
+  buildOption('--all-cores', 'HG_ALL_CORES=on', {
     help: "Start the build's next compiles on [this machine's idle cores](look-ahead.md#on-one-machine). It speeds up serial builds, such as those of pip and R, and needs no other machine.",
-  },
-  {
-    names: ['--incremental'],
+  }),
+  buildOption('--incremental', 'HG_INCREMENTAL=on', {
     inLauncher: true,
-    variable: 'HG_INCREMENTAL',
-    value: 'on',
     help: 'Compile an edited source [without parsing its headers again](incremental.md). It works only with clang on Linux.',
-  },
-  {
-    names: ['--strict-jobs'],
-    variable: 'HG_LEND_JOBS',
-    value: 'off',
+  }),
+  buildOption('--strict-jobs', 'HG_LEND_JOBS=off', {
     help: 'Leave the number of jobs to ninja. Normally, ninja without `-j` [is given one](usage.md#jobs) that fits the mesh.',
-  },
-  {
-    names: ['--trace'],
-    variable: 'HG_TRACE',
-    argument: { name: 'FILE', parse: (value, cwd) => (value === '' ? undefined : resolveUserPath(cwd, value)) },
+  }),
+  buildOption('--trace', 'HG_TRACE', {
     help: 'Write a timeline of the build to FILE, which shows what each machine compiled when. Open it in Perfetto or `chrome://tracing`.',
-  },
-  {
-    names: ['--compile-commands'],
-    variable: 'HG_COMPILE_COMMANDS',
-    argument: { name: 'FILE', parse: (value, cwd) => (value === '' ? undefined : resolveUserPath(cwd, value)) },
+  }),
+  buildOption('--compile-commands', 'HG_COMPILE_COMMANDS', {
     help: "Record the build's compiles in FILE, a `compile_commands.json` for clangd and other tools. Entries from earlier builds stay as long as their source exists.",
-  },
-  {
-    names: ['--no-progress'],
-    variable: 'HG_PROGRESS',
-    value: 'off',
+  }),
+  buildOption('--no-progress', 'HG_PROGRESS=off', {
     help: 'Hide the progress line that `hgbuild` shows on a terminal.',
-  },
-  {
-    names: ['--quiet', '-q'],
+  }),
+  buildOption('--quiet, -q', 'HG_QUIET=1', {
     inLauncher: true,
-    variable: 'HG_QUIET',
-    value: '1',
     help: "Hide the messages of `hgbuild` itself, including the summary. The build's own output stays.",
-  },
-  {
-    names: ['-v', '--verbose'],
+  }),
+  buildOption('-v, --verbose', 'HG_VERBOSE=1', {
     inLauncher: true,
-    variable: 'HG_VERBOSE',
-    value: '1',
     help: 'Print more about the node and about where a single compile ran.',
-  },
+  }),
 ]
+
+function buildOption(names: string, assignment: string, more: Pick<BuildOption, 'inLauncher' | 'help'>): BuildOption {
+  const [variable = '', value] = assignment.split('=')
+  return { names: names.split(', '), variable, value, ...more }
+}
 
 /** The options as the help and the manual show them. */
 export const BUILD_FLAGS: readonly { readonly usage: string; readonly variable?: string; readonly help: string }[] = [
-  ...OPTIONS.map(({ names, variable, value, argument, help }) => ({
-    usage: [names.join(', '), ...(argument ? [argument.name] : [])].join(' '),
-    variable: `${variable}=${value ?? argument?.name}`,
+  ...OPTIONS.map(({ names, variable, value, help }) => ({
+    usage: `${names.join(', ')}${value === undefined ? ' FILE' : ''}`,
+    variable: `${variable}=${value ?? 'FILE'}`,
     help,
   })),
   {
@@ -151,12 +104,8 @@ export const BUILD_FLAGS: readonly { readonly usage: string; readonly variable?:
   },
 ]
 
-export const BUILD_OPTION_NAMES: readonly string[] = [
-  ...OPTIONS.flatMap(({ names }) => names),
-  TARGET_OPTION,
-  '--help',
-  '--version',
-]
+const OWN_NAMES = [...OPTIONS.flatMap(({ names }) => names), TARGET_OPTION]
+export const BUILD_OPTION_NAMES: readonly string[] = [...OWN_NAMES, '--help', '--version']
 
 export type HgbuildCall =
   | { readonly kind: 'help' }
@@ -195,15 +144,14 @@ export function parseHgbuild(argv: readonly string[], cwd: string): HgbuildCall 
     }
     const option = OPTIONS.find(({ names }) => names.includes(name))
     if (option === undefined) throw unknownOption(name)
-    if (option.argument === undefined) {
+    if (option.value !== undefined) {
       if (equals >= 0) throw new CommandError(EXIT.usage, `${name} takes no value`, 'see `hgbuild --help`')
-      variables[option.variable] = option.value ?? ''
+      variables[option.variable] = option.value
       continue
     }
     const given = equals < 0 ? argv[++at] : word.slice(equals + 1)
-    const value = given === undefined ? undefined : option.argument.parse(given, cwd)
-    if (value === undefined) throw badValue(name, given, option.argument.name)
-    variables[option.variable] = value
+    if (!given) throw badValue(name, given, 'FILE')
+    variables[option.variable] = resolveUserPath(cwd, given)
   }
   return { kind: 'run', variables, ...(target && { target }), command: argv.slice(at) }
 }
@@ -224,10 +172,8 @@ stops after 15 idle minutes. You can also set CC="hgbuild gcc" instead.
 }
 
 function unknownOption(name: string): CommandError {
-  const meant = nearest(
-    name,
-    [...OPTIONS.flatMap(({ names }) => names), TARGET_OPTION].filter((each) => each.startsWith('--')),
-  )
+  const longNames = OWN_NAMES.filter((each) => each.startsWith('--'))
+  const meant = nearest(name, longNames)
   const misplaced = 'options of your build go after its command, as in `hgbuild make -j8`; see `hgbuild --help`'
   const hint = meant === undefined ? misplaced : `did you mean ${meant}?`
   return new CommandError(EXIT.usage, `hgbuild has no option ${name}`, EQUIVALENTS.get(name) ?? hint)

@@ -1,21 +1,22 @@
 import { existsSync, lstatSync, type Stats, statSync } from 'node:fs'
-import { dirname, isAbsolute, join, resolve } from 'node:path'
+import { dirname, isAbsolute, join } from 'node:path'
 import { sha256 } from '../../base/data/digest.ts'
 import { added, cleanText, fields, flag, list, number, type Shaped, text } from '../../base/data/shape.ts'
 import { statStamp } from '../../base/files/file-stamp.ts'
 import { fileView } from '../../base/files/file-view.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { PRELOAD_VARIABLE, VOLATILE_VARIABLES } from '../../base/launcher/launcher-constants.ts'
+import { environmentOf } from '../../execution/calls/call.ts'
 import { meshKeyFile } from '../../node/settings/key-location.ts'
 import { nodeCommand } from '../nodes/detach.ts'
 import { AUTOMATIC_NODE_FLAGS } from '../nodes/ensure-node.ts'
-import { configFile } from '../nodes/settings-files.ts'
+import { configFile } from '../nodes/state-directory.ts'
 import { packageFolder } from '../package-folder.ts'
 import { namedCompilers, type RoutedBuild } from '../wrappers/build-environment.ts'
 import { buildTools, SHELL, shellLoader } from '../wrappers/build-tools.ts'
 import { isOtherTree } from '../wrappers/cmake-launcher.ts'
 import { isOneCompile, isWrappedName } from '../wrappers/compiler-commands.ts'
-import { compilersInPath, findProgram } from '../wrappers/programs-in-path.ts'
+import { compilersInPath, locateProgram } from '../wrappers/programs-in-path.ts'
 import { parseHgbuild } from './hgbuild-options.ts'
 
 const ITEMS_MAX = 10_000
@@ -73,6 +74,11 @@ export function assignments(env: NodeJS.ProcessEnv): readonly string[] {
   return Object.entries(env).map(([name, value]) => (value === undefined ? name : `${name}=${value}`))
 }
 
+/** The reverse of `assignments`. */
+export function parseVariables(env: readonly string[]): Record<string, string> {
+  return Object.fromEntries(environmentOf({ hello: { env } }))
+}
+
 /** The command that follows `hgbuild`'s own options; empty if they are invalid. */
 export function commandOf(argv: readonly string[], cwd: string): readonly string[] {
   const call = ifThere(() => parseHgbuild(argv, cwd))
@@ -109,8 +115,7 @@ export function describeBuild(started: StartedBuild): KnownBuild | undefined {
   // On Linux, a build may have no preload library for a reason that passes.
   if (!(routed.catchesPaths || process.platform === 'darwin') || !folders.every(isAbsolute)) return undefined
   if (commandOf(argv, cwd).join('\0') !== routed.words.join('\0')) return undefined
-  const [program = ''] = routed.words
-  const found = program.includes('/') ? resolve(cwd, program) : findProgram(program, path)
+  const found = locateProgram(routed.words[0] ?? '', { path, cwd })
   if (found === undefined || !existsSync(found)) return undefined
   const compilers = [...compilersInPath(path).values()].flat()
   const loaded = routed.env[PRELOAD_VARIABLE]
@@ -154,12 +159,10 @@ const programFile = join(packageFolder, 'dist/hgbuild.js')
 const SETTLED_MS = 1_000
 
 function changesOf(before: NodeJS.ProcessEnv, after: NodeJS.ProcessEnv): readonly string[] {
-  const names = new Set([...Object.keys(before), ...Object.keys(after)])
-  return [...names].flatMap((name) => {
-    const value = after[name]
-    if (value === before[name] || name === 'HG_BUILD') return []
-    return value === undefined ? name : `${name}=${value}`
-  })
+  const changed = Object.keys({ ...before, ...after }).filter(
+    (name) => after[name] !== before[name] && name !== 'HG_BUILD',
+  )
+  return assignments(Object.fromEntries(changed.map((name) => [name, after[name]])))
 }
 
 const MAY_BE_ABSENT = { throwIfNoEntry: false } as const

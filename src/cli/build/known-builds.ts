@@ -28,23 +28,22 @@ import {
   isKnownBuild,
   isTypedBuild,
   type KnownBuild,
+  parseVariables,
   routingArguments,
   stampFiles,
   type TypedBuild,
 } from './known-build.ts'
 import { withNinjaJobs } from './ninja-jobs.ts'
-import { showsProgress } from './progress-line.ts'
-import { encodeSavedBuilds, removeOldFifos } from './saved-builds.ts'
-import { isSavedCall, type SavedCall, savedCall } from './saved-calls.ts'
-import { withProgress } from './watched-build.ts'
+import { showsProgress, withProgress } from './progress-line.ts'
+import { type BuildWithCalls, encodeSavedBuilds, isSavedCall, removeOldFifos, savedCall } from './saved-builds.ts'
+
+export interface KnownBuildsComponents extends SavedStateComponents {
+  readonly random: Random
+}
 
 export interface KnownBuildsInit {
   readonly version: string
   readonly stateDirectory: string
-}
-
-export interface KnownBuildsComponents extends SavedStateComponents {
-  readonly random: Random
 }
 
 /** Enough for the combinations of command, directory and shell that a user builds with in a day. */
@@ -58,11 +57,6 @@ const CALLS_MAX = 16
 const isEntry = fields({ known: isKnownBuild, calls: list(isSavedCall, CALLS_MAX) })
 const isFile = fields({ version: text, builds: list(isEntry, BUILDS_MAX) })
 const hasTyped = fields({ typed: isTypedBuild })
-
-interface Entry {
-  readonly known: KnownBuild
-  calls: readonly SavedCall[]
-}
 
 /** A build that the launcher is about to start, or has started. */
 interface ServedBuild {
@@ -93,7 +87,7 @@ export class KnownBuilds implements BuildStarter {
   readonly #components: KnownBuildsComponents
   readonly #stateDirectory: string
   readonly #saved: SavedState
-  #builds: readonly Entry[]
+  #builds: readonly BuildWithCalls[]
   #noting: Promise<unknown> = Promise.resolve()
 
   constructor(components: KnownBuildsComponents, { version, stateDirectory }: KnownBuildsInit) {
@@ -124,7 +118,7 @@ export class KnownBuilds implements BuildStarter {
     this.#noteCall(entry, typed)
   }
 
-  #noteCall(entry: Entry, typed: TypedBuild): void {
+  #noteCall(entry: BuildWithCalls, typed: TypedBuild): void {
     const note = async () => {
       const call = await savedCall(typed, { ...entry.known.call, stateDirectory: this.#stateDirectory })
       if (!isSavedCall(call) || isDeepStrictEqual(call, entry.calls[0])) return
@@ -146,7 +140,7 @@ export class KnownBuilds implements BuildStarter {
     const entry = this.#find(launcher.hello, words)
     if (entry === undefined || launcher.closed.aborted) return
     const { changes, isOtherTree } = entry.known
-    const env = Object.fromEntries(environmentOf({ hello: { env: [...given, ...changes] } }))
+    const env = parseVariables([...given, ...changes])
     if (cachesCommands(env) && !publishesRecords(this.#stateDirectory)) return // `hgbuild` says why.
     const fit = await ask('fit', isNodeFit, namedDestinations(env, cwd))
     // The key file has changed, or another build has started this node, which `hgbuild` may replace.
@@ -164,16 +158,11 @@ export class KnownBuilds implements BuildStarter {
   /** Serves the rest of a build that has started without a node. Each of its calls is checked against the node's mesh key. */
   async #takeOn(launcher: BuildLauncher, ask: AskAgent): Promise<void> {
     const [elapsed, ...args] = launcher.hello.args
-    const env = Object.fromEntries(environmentOf(launcher))
+    const env = parseVariables(launcher.hello.env)
     const words = commandOf(args, launcher.hello.cwd)
-    await this.#supervise(launcher, ask, {
-      build: env['HG_BUILD'] ?? '',
-      words,
-      env,
-      elapsedMs: Number(elapsed) || 0,
-      catchesPaths: env[PRELOAD_VARIABLE] !== undefined,
-      request: { argv: words, env: [] },
-    })
+    const catchesPaths = env[PRELOAD_VARIABLE] !== undefined
+    const served = { build: env['HG_BUILD'] ?? '', words, env, elapsedMs: Number(elapsed) || 0, catchesPaths }
+    await this.#supervise(launcher, ask, { ...served, request: { argv: words, env: [] } })
   }
 
   async #supervise(launcher: BuildLauncher, ask: AskAgent, served: ServedBuild): Promise<void> {
@@ -183,7 +172,6 @@ export class KnownBuilds implements BuildStarter {
     const begun = clock.now() - elapsedMs
     const begunAt = clock.wallTime() - elapsedMs
     const beginning = { ...buildBeginning(build, { words, cwd, env }), startedAt: Math.round(begunAt) }
-    const isQuiet = env['HG_QUIET'] !== undefined
     await ask('build-begins', isAnything, beginning)
     const report = reporter(launcher, env)
     let exitCode: number | null = null
@@ -203,7 +191,7 @@ export class KnownBuilds implements BuildStarter {
     const storageLines = await finishStorage({ ask, clock }, { build, cwd, env, begun, mayWait: exitCode !== null })
     const durationMs = clock.now() - begun
     const searched = { words, env, cwd, stateDirectory: this.#stateDirectory, catchesPaths, begunAt, durationMs }
-    if (!isQuiet) await printSummary(ask, build, durationMs, report, searched)
+    if (env['HG_QUIET'] === undefined) await printSummary(ask, build, durationMs, report, searched)
     for (const line of storageLines) report(line)
     await launcher.exit(0)
   }
@@ -212,7 +200,7 @@ export class KnownBuilds implements BuildStarter {
   async #finishAfterRestart(launcher: BuildLauncher, ask: AskAgent): Promise<void> {
     const { clock } = this.#components
     const { cwd, args } = launcher.hello
-    const env = Object.fromEntries(environmentOf(launcher))
+    const env = parseVariables(launcher.hello.env)
     const build = env['HG_BUILD'] ?? ''
     const [elapsedMs = 0, exitCode = null] = args.map(Number)
     const begun = clock.now() - elapsedMs
@@ -225,15 +213,10 @@ export class KnownBuilds implements BuildStarter {
   }
 
   /** Finds a record that matches this invocation and is still valid. */
-  #find(hello: LauncherHello, words: readonly string[]): Entry | undefined {
+  #find(hello: LauncherHello, words: readonly string[]): BuildWithCalls | undefined {
     const { compiler, args, cwd, env, fileView: view } = hello
-    const call = {
-      program: compiler,
-      routing: routingArguments(args, words),
-      cwd,
-      env: environmentDigest(env),
-      fileView: view,
-    }
+    const routing = routingArguments(args, words)
+    const call = { program: compiler, routing, cwd, env: environmentDigest(env), fileView: view }
     const entry = this.#builds.find(
       ({ known }) =>
         isSame(known.call, call) &&

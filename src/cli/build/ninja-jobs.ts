@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import { allowsRemote, isOff } from '../../base/data/switches.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { programName } from '../../base/programs/program-name.ts'
-import type { BuildCommand } from './build-beginning.ts'
+import type { CommandInFolder } from '../wrappers/build-environment.ts'
 
 /** More slots than any mesh has. */
 const JOBS_MAX = 1024
@@ -14,7 +14,7 @@ const JOBS_MAX = 1024
  * than ninja would use. ninja is parallel by default, so its builds cannot rely on an order, as makefiles can.
  */
 export async function withNinjaJobs(
-  command: BuildCommand,
+  command: CommandInFolder,
   meshSlots: () => Promise<number | undefined>,
   cores = availableParallelism(),
 ): Promise<readonly string[]> {
@@ -31,7 +31,7 @@ function ninjaDefault(cores: number): number {
 }
 
 /** The index at which a `-j` may be inserted, if any. */
-function indexForJobs({ words, env, cwd }: BuildCommand): number | undefined {
+function indexForJobs({ words, env, cwd }: CommandInFolder): number | undefined {
   if (isOff(env.HG_LEND_JOBS) || !allowsRemote(Object.entries(env)) || /--jobserver-/.test(env.MAKEFLAGS ?? ''))
     return undefined
   const [program = '', ...args] = words
@@ -48,7 +48,6 @@ const NINJA_JOBS = /^-[nv]*j/
 const CMAKE_JOBS = /^(?:-j|--parallel|--preset|--$)/
 
 function isNinjaTree(folder: string): boolean {
-  return (
-    ifThere(() => /^CMAKE_GENERATOR:\w+=Ninja/m.test(readFileSync(resolve(folder, 'CMakeCache.txt'), 'utf8'))) ?? false
-  ) // cmake reports that itself.
+  const cache = ifThere(() => readFileSync(resolve(folder, 'CMakeCache.txt'), 'utf8')) // cmake reports a missing one itself.
+  return /^CMAKE_GENERATOR:\w+=Ninja/m.test(cache ?? '')
 }

@@ -1,7 +1,12 @@
+import { nearest } from '../../base/data/nearest.ts'
+import { fields, list, text } from '../../base/data/shape.ts'
 import { type NamedDestinations, namedDestinations, namedKey } from '../../execution/privacy/named-destinations.ts'
 import { isNodeFit } from '../../status/node-fit.ts'
-import { isAnything } from '../agent-client.ts'
-import type { DetachComponents } from '../nodes/detach.ts'
+import type { NodeStatus } from '../../status/snapshot.ts'
+import { isForWindows, type Target } from '../../toolchain/targets.ts'
+import { isAnything, type NodeClient } from '../agent-client.ts'
+import type { Context } from '../command.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
 import { type EnsuredNode, type EnsureNodeInit, ensureNode } from '../nodes/ensure-node.ts'
 import { hasEnded } from '../nodes/processes.ts'
 
@@ -11,7 +16,7 @@ export type BuildNode = EnsuredNode & { readonly unfit?: string | undefined }
 type BuildInit = EnsureNodeInit & { readonly cwd: string }
 
 /** Ensures a node in the build's mesh, replacing an idle one that another build has started. Never rejects. */
-export async function nodeForBuild(components: DetachComponents, init: BuildInit): Promise<BuildNode> {
+export async function nodeForBuild(components: NodeClient, init: BuildInit): Promise<BuildNode> {
   const { ask, clock } = components
   const named = namedDestinations(init.env, init.cwd)
   // An inner `hgbuild` may run in another directory, and the node checks its calls against the outer build.
@@ -48,4 +53,53 @@ async function wouldStart(init: BuildInit): Promise<boolean> {
   } catch {
     return false // The build stays local, and says so.
   }
+}
+
+/** Why a build must stay local: the running node would send it further than the user allows. */
+export function unsafeNode(
+  node: Pick<NodeStatus, 'unsafe'>,
+  { env, unfit }: Pick<Context, 'env'> & { readonly unfit?: string | undefined },
+): string | undefined {
+  const isMistyped = (name: string) => env[name] && nearest(name.toUpperCase(), ['HG_MESH_KEY'])
+  const mistyped = env.HG_MESH_KEY ? undefined : Object.keys(env).find(isMistyped)
+  return node.unsafe ?? unfit ?? (mistyped && `${mistyped} is not a known variable; did you mean HG_MESH_KEY?`)
+}
+
+const isMakers = fields({ makers: list(text, Number.POSITIVE_INFINITY) })
+
+/** How long a newly started node may take to discover its peers. */
+const DISCOVERY_MS = 5_000
+const POLL_MS = 100
+
+/** Checks that some peer can build for the target. Otherwise rejects with a `CommandError` on what to install. */
+export async function requirePeerForTarget(
+  { ask, clock }: NodeClient,
+  { name, triple }: Target,
+  node: EnsuredNode,
+): Promise<void> {
+  const cross = packageName(triple)
+  const hint =
+    (cross === undefined
+      ? ''
+      : `install a cross compiler locally (Debian: \`apt install gcc-${cross} g++-${cross}\`), or `) +
+    `run \`hg node start\` on a machine of that platform that has a compiler`
+  if (node.kind === 'none') {
+    const why = `no local compiler can build for ${name}, and no node could be started: ${node.why}`
+    throw new CommandError(EXIT.noNode, why, hint)
+  }
+  const until = clock.now() + (node.startedByUs ? DISCOVERY_MS : 0)
+  for (;;) {
+    const found = await ask('program-makers', isMakers, { target: name })
+    if (found !== undefined && found.makers.length > 0) return
+    if (clock.now() >= until) break
+    await clock.sleep(POLL_MS)
+  }
+  const why = `--target=${name} is not possible: neither this machine nor any peer can build for ${name}`
+  throw new CommandError(EXIT.failed, why, hint)
+}
+
+/** The suffix of Debian's cross compiler packages for a triple; undefined if there are none. */
+function packageName(triple: string): string | undefined {
+  if (isForWindows(triple)) return 'mingw-w64'
+  return triple.includes('linux') ? triple.replaceAll('_', '-') : undefined
 }

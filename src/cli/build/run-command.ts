@@ -1,6 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { constants } from 'node:os'
 import { errnoOf } from '../../base/errors.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { BUILD_SPAWNER_OPTION } from '../../base/launcher/launcher-constants.ts'
 import { SHELL_EXIT } from '../exit-codes.ts'
 import { inForeground } from '../nodes/processes.ts'
 import { stdioWith } from './descriptors.ts'
@@ -24,20 +26,21 @@ export interface CommandRun {
 }
 
 /** Runs a command on our terminal and forwards signals to it. */
-export function runCommand({
-  words: [program = '', ...args],
-  env,
-  calledAs,
-  descriptors,
-  ignored,
-}: CommandRun): Promise<Ending> {
-  const stopForwarding = new AbortController()
+export function runCommand({ words, env, calledAs, descriptors, ignored }: CommandRun): Promise<Ending> {
+  const [program = '', ...args] = words
+  const forwarding = new DisposableStack()
   const named = calledAs === undefined ? {} : { argv0: calledAs }
   return new Promise<Ending>((resolve) => {
     let child: ChildProcess | undefined
-    const signals = FORWARDED.filter((signal) => !ignored.includes(constants.signals[signal]))
     // Install the handlers first: a signal may arrive as soon as the child prints anything.
-    forwardSignals((signal) => child?.kill(signal), signals, stopForwarding.signal)
+    for (const signal of FORWARDED) {
+      if (ignored.includes(constants.signals[signal]) || (process.platform === 'win32' && signal !== 'SIGINT')) continue
+      const forward = () => {
+        if (!(FROM_KEYBOARD.has(signal) && inForeground())) child?.kill(signal)
+      }
+      process.on(signal, forward)
+      forwarding.defer(() => void process.off(signal, forward))
+    }
     try {
       child = spawn(program, args, { env, stdio: stdioWith(descriptors), ...named })
     } catch (error) {
@@ -48,7 +51,7 @@ export function runCommand({
     child.once('exit', (code, signal) =>
       resolve(signal === null ? { kind: 'exited', code: code ?? 1 } : { kind: 'signalled', signal }),
     )
-  }).finally(() => stopForwarding.abort())
+  }).finally(() => forwarding.dispose())
 }
 
 /** Ends this process with the same exit code or signal as the command. */
@@ -66,21 +69,6 @@ export function endAs(ending: Ending): void {
 const FORWARDED = ['SIGTERM', 'SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const
 const FROM_KEYBOARD: ReadonlySet<string> = new Set(['SIGINT', 'SIGQUIT'])
 
-function forwardSignals(
-  send: (signal: NodeJS.Signals) => void,
-  signals: readonly NodeJS.Signals[],
-  until: AbortSignal,
-): void {
-  for (const signal of signals) {
-    if (process.platform === 'win32' && signal !== 'SIGINT') continue
-    const forward = () => {
-      if (!(FROM_KEYBOARD.has(signal) && inForeground())) send(signal)
-    }
-    process.on(signal, forward)
-    until.addEventListener('abort', () => process.off(signal, forward), { once: true })
-  }
-}
-
 function notRun(error: unknown): Ending {
   const code = errnoOf(error)
   const found = code !== 'ENOENT' && code !== 'ENOTDIR'
@@ -96,3 +84,17 @@ const SHELL_MESSAGES: ReadonlyMap<string, string> = new Map([
   ['E2BIG', 'Argument list too long'],
   ['ENOEXEC', 'Exec format error'],
 ])
+
+/**
+ * Starts the launcher that runs the local programs of a build's guesses, as `start_build_spawner` in spawner.c does. Returns
+ * a function that ends it.
+ */
+export function startBuildSpawner(launcher: string, stateDirectory: string, build: string): () => Promise<unknown> {
+  const env = { HG_HOME: stateDirectory, HG_SOCKET_DIR: process.env.HG_SOCKET_DIR, HG_BUILD: build }
+  const child = ifThere(() => spawn(launcher, [BUILD_SPAWNER_OPTION], { env, stdio: 'ignore' }))
+  const ended = child && new Promise((resolve) => child.once('exit', resolve).on('error', resolve))
+  return async () => {
+    for (const signal of ['SIGTERM', 'SIGCONT'] as const) child?.kill(signal)
+    await ended
+  }
+}

@@ -1,6 +1,7 @@
 import { type Clock, nextTurn } from '../../base/clock.ts'
 import { allowsRemote, isOff, unclearRemote } from '../../base/data/switches.ts'
 import { messageOf } from '../../base/errors.ts'
+import { ifThere } from '../../base/files/if-there.ts'
 import {
   BUILD_ID_BYTES,
   GUARD_VARIABLE,
@@ -28,22 +29,19 @@ import { type RoutedBuild, routedBuild } from '../wrappers/build-environment.ts'
 import { isBazel } from '../wrappers/build-tools.ts'
 import { isCompilerName, isOneCompile, looksLikeCompiler } from '../wrappers/compiler-commands.ts'
 import type { CompilersFolder } from '../wrappers/compilers-folder.ts'
-import type { LauncherProgram } from '../wrappers/launcher-program.ts'
+import type { LauncherProgram } from '../wrappers/programs-in-path.ts'
 import { buildBeginning, likelyCompiler } from './build-beginning.ts'
 import { writeRecords } from './build-records.ts'
 import { finishStorage } from './build-storage.ts'
 import { NODE_RESTARTED, printSummary } from './build-summary.ts'
-import { cachesCommands, whyCommandsAreNotCached } from './cache-commands.ts'
+import { type CacheCommandsInit, cachesCommands, whyCommandsAreNotCached } from './cache-commands.ts'
 import { hgbuildHelp, parseHgbuild } from './hgbuild-options.ts'
 import { assignments, describeBuild } from './known-build.ts'
 import { withNinjaJobs } from './ninja-jobs.ts'
-import { type BuildNode, nodeForBuild } from './node-for-build.ts'
-import { requirePeerForTarget } from './peer-for-target.ts'
-import { ProgressLine, type Screen, showsProgress } from './progress-line.ts'
+import { type BuildNode, nodeForBuild, requirePeerForTarget, unsafeNode } from './node-for-build.ts'
+import { ProgressLine, type Screen, showsProgress, withProgress } from './progress-line.ts'
 import type { CommandRun, Ending } from './run-command.ts'
 import { forTarget, type TargetedCommand, type TargetInit } from './target-option.ts'
-import { unsafeNode } from './unsafe-node.ts'
-import { withProgress } from './watched-build.ts'
 
 export interface HgbuildComponents {
   readonly clock: Clock
@@ -137,13 +135,7 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
           cwd: init.cwd,
           stateDirectory: init.stateDirectory,
           env: { ...env, [LIKELY_COMPILER]: likelyCompiler(call.command, env) },
-          meanwhile: () => {
-            if (!looksLikeCompiler(call.command[0] ?? ''))
-              attempt(
-                () => route(env),
-                () => undefined,
-              ) // The build reports it.
-          },
+          meanwhile: () => looksLikeCompiler(call.command[0] ?? '') || ifThere(() => route(env)), // The build reports a failure.
           version: init.version,
           waiting: () => report('waiting for the local node to start'),
         })
@@ -175,8 +167,9 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
     env = { ...env, HG_VERBOSE: '1' }
   const launcher = obstacle === undefined ? init.launcher : undefined
   const isPlain = [call.elsewhere, call.tools, notice, unsafe, unclear, invalid].every((each) => each === undefined)
-  const placed = { ...init, env, launcher, route, calledWith: isPlain ? init.env : undefined }
-  const ending = await runPlaced(components, placed, call.command, node, report)
+  const calledWith = isPlain ? init.env : undefined
+  const placed = { ...init, env, launcher, route, calledWith, command: call.command, node, report }
+  const ending = await runPlaced(components, placed)
   if (ending.kind === 'not-run')
     terminal.err(`hgbuild: ${call.command[0]}: ${ending.why}\n${commandHint(call.command)}`)
   return ending
@@ -197,16 +190,21 @@ function whyNoNode({ launcher, env, stateDirectory }: HgbuildInit): string | und
 }
 
 interface PlacedInit extends HgbuildInit {
+  readonly command: readonly string[]
+  readonly node: EnsuredNode
+  readonly report: (line: string) => void
   readonly route: ReturnType<typeof routing>
   /** The environment before our options changed it; undefined if the node must not remember this build. */
   readonly calledWith: HgbuildInit['env'] | undefined
 }
 
+type Routed = RoutedBuild & { readonly build: string; readonly routedAt: number }
+
 /** Returns a function that sets up a build's wrappers. It repeats that only if the environment has changed. */
 function routing({ clock, random, compilers }: HgbuildComponents, init: HgbuildInit, words: readonly string[]) {
   const { stateDirectory, cwd } = init
   const native = process.platform !== 'win32'
-  const known = new Map<HgbuildInit['env'], RoutedBuild & { readonly build: string; readonly routedAt: number }>()
+  const known = new Map<HgbuildInit['env'], Routed>()
   return (env: HgbuildInit['env']) =>
     known.getOrInsertComputed(env, () => {
       const build = env.HG_BUILD ?? random.hex(BUILD_ID_BYTES)
@@ -238,18 +236,12 @@ function printsMessages({ env, stderrIsTerminal }: HgbuildInit, command: readonl
 }
 
 /** Passes a single compile straight to the launcher; runs a build in an environment with compiler wrappers. */
-async function runPlaced(
-  components: HgbuildComponents,
-  init: PlacedInit,
-  command: readonly string[],
-  node: EnsuredNode,
-  report: (line: string) => void,
-): Promise<Ending> {
+async function runPlaced(components: HgbuildComponents, init: PlacedInit): Promise<Ending> {
   const { run } = components
-  const { launcher, stateDirectory, env } = init
+  const { launcher, stateDirectory, env, command } = init
   const [program = ''] = command
   if (launcher === undefined) {
-    warnOfUncachedCommands(init, command, { hasNode: false, catchesPaths: false }, report)
+    warnOfUncachedCommands(init, { hasNode: false, catchesPaths: false })
     return run({ words: command, env })
   }
   if (looksLikeCompiler(program)) {
@@ -257,36 +249,24 @@ async function runPlaced(
     const started = { ...env, HG_HOME: stateDirectory, HG_NODE_STARTED: '1' }
     return run({ words: [launcher.file, ...command], env: started, calledAs: 'hgbuild' })
   }
-  return runBuild(components, init, command, node, report)
+  return runBuild(components, init)
 }
 
-async function runBuild(
-  components: HgbuildComponents,
-  init: PlacedInit,
-  command: readonly string[],
-  node: EnsuredNode,
-  report: (line: string) => void,
-): Promise<Ending> {
+async function runBuild(components: HgbuildComponents, init: PlacedInit): Promise<Ending> {
   const { clock, run, ask } = components
-  const { env, cwd } = init
+  const { env, cwd, command, node, report } = init
   const outer = env.HG_BUILD
-  const routed = attempt(
-    () => init.route(env),
-    (why) => {
-      if (node.kind !== 'none') report(`compiling locally because the compiler wrappers could not be set up: ${why}`)
-    },
-  )
+  const routed = tryRouting(init)
   const facts = { hasNode: node.kind !== 'none', catchesPaths: routed?.catchesPaths === true }
-  const hasWarned = warnOfUncachedCommands(init, command, facts, report)
+  const hasWarned = warnOfUncachedCommands(init, facts)
   const begun = clock.now()
   const begunAt = clock.wallTime()
   if (routed === undefined) return run({ words: command, env })
-  const { build, routedAt } = routed
+  const { build } = routed
   const inner = outer !== undefined || node.kind === 'none'
-  const announcing = inner
-    ? undefined
-    : ask('build-begins', isAnything, buildBeginning(build, { words: command, cwd, env }))
-  await announcing?.catch(() => undefined) // The build runs even if the node does not record it.
+  // The build runs even if the node does not record it.
+  if (!inner)
+    await ask('build-begins', isAnything, buildBeginning(build, { words: command, cwd, env })).catch(() => undefined)
   const release = inner ? undefined : await components.holdBuild(build)
   const stopSpawner = inner ? undefined : components.startSpawner?.(build)
   const words = await withNinjaJobs({ ...routed, cwd }, () => slotsOfMesh(components, node))
@@ -298,7 +278,7 @@ async function runBuild(
   await Promise.race([ended, nextTurn()]) // The command starts first.
   // The launcher ends a remembered build with its summary, which a single compile must not print in a script.
   // Nor would it repeat the warning.
-  if (!inner && !isOneCompile(command) && !hasWarned) remember(ask, init, routed, routedAt, words)
+  if (!inner && !isOneCompile(command) && !hasWarned) remember(ask, init, routed, words)
   const ending = await ended
   if (inner) return ending // An outer hgbuild prints the summary.
   release?.()
@@ -306,7 +286,7 @@ async function runBuild(
   const exitCode = ending.kind === 'signalled' ? null : ending.code
   await ask('build-ended', isAnything, { build, exitCode }).catch(() => undefined)
   if (ending.kind === 'not-run') return ending
-  await writeRecords(ask, build, { trace: env.HG_TRACE, compileCommands: env.HG_COMPILE_COMMANDS }, report)
+  await writeRecords(ask, build, env, report)
   const mayWait = exitCode !== null && !isOneCompile(command)
   const storageLines = await finishStorage(components, { build, cwd, env, begun, mayWait })
   if (!printsMessages(init, command)) return ending
@@ -321,12 +301,8 @@ async function runBuild(
 }
 
 /** Says so if `--cache-commands` has no effect on a build, and returns whether it did. An outer hgbuild has done that already. */
-function warnOfUncachedCommands(
-  init: PlacedInit,
-  command: readonly string[],
-  facts: { readonly hasNode: boolean; readonly catchesPaths: boolean },
-  report: (line: string) => void,
-): boolean {
+function warnOfUncachedCommands(init: PlacedInit, facts: Pick<CacheCommandsInit, 'hasNode' | 'catchesPaths'>): boolean {
+  const { command, report } = init
   if (!cachesCommands(init.env) || init.env.HG_BUILD !== undefined || isOneCompile(command)) return false
   const why = whyCommandsAreNotCached({ ...init, ...facts })
   if (why !== undefined) report(`--cache-commands has no effect because ${why}`)
@@ -334,29 +310,23 @@ function warnOfUncachedCommands(
 }
 
 /** Sends the node a record of how this build was started, so that it can start the next one without Node.js. */
-function remember(
-  ask: AskAgent,
-  init: PlacedInit,
-  routed: RoutedBuild,
-  startedAt: number,
-  started: readonly string[],
-): void {
+function remember(ask: AskAgent, init: PlacedInit, routed: Routed, started: readonly string[]): void {
   const { argv, cwd, env, calledWith, stateDirectory } = init
   const reportingOption = env.HG_VERBOSE ?? env.HG_TRACE ?? env.HG_COMPILE_COMMANDS
   if (calledWith === undefined || reportingOption !== undefined) return
-  const build = attempt(
-    () => describeBuild({ argv, cwd, env: calledWith, routed, startedAt, stateDirectory }),
-    () => undefined,
-  )
+  const startedAt = routed.routedAt
+  const build = ifThere(() => describeBuild({ argv, cwd, env: calledWith, routed, startedAt, stateDirectory }))
   const typed = { args: argv, cwd, env: assignments(calledWith), started }
   if (build !== undefined) ask('remember-build', isAnything, { ...build, typed }).catch(() => undefined)
 }
 
-function attempt<T>(work: () => T, onError: (why: string) => void): T | undefined {
+/** A full disk or a directory owned by another user must not stop the build. */
+function tryRouting({ route, env, node, report }: PlacedInit): Routed | undefined {
   try {
-    return work()
+    return route(env)
   } catch (error) {
-    onError(messageOf(error)) // A full disk or a directory owned by another user must not stop the build.
+    if (node.kind !== 'none')
+      report(`compiling locally because the compiler wrappers could not be set up: ${messageOf(error)}`)
     return undefined
   }
 }

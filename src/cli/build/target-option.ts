@@ -36,22 +36,12 @@ export interface TargetedCommand {
  * compiler's name, but it is left to clang after `clang`, or when it is a triple after a `cc` that is clang.
  */
 export function forTarget({ target, command }: TargetedCall, init: TargetInit): TargetedCommand {
+  if (isCompilerName(command[0] ?? '')) return compileFor(target, command, init)
+  return target === undefined ? { command } : buildFor(target, command, init)
+}
+
+function compileFor(target: Target | undefined, command: readonly string[], init: TargetInit): TargetedCommand {
   const [program = '', ...args] = command
-  return isCompilerName(program)
-    ? compileFor({ target, program, args }, init)
-    : target === undefined
-      ? { command }
-      : buildFor(target, command, init)
-}
-
-interface TargetedCompile {
-  readonly target: Target | undefined
-  readonly program: string
-  readonly args: readonly string[]
-}
-
-function compileFor({ target, program, args }: TargetedCompile, init: TargetInit): TargetedCommand {
-  const command = [program, ...args]
   const trailingOption = args.findLast((word) => targetIn(word) !== undefined)
   if (target === undefined && trailingOption === undefined) return { command }
   const versionOutput = init.outputOf(program, '-v')

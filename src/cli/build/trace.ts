@@ -1,38 +1,16 @@
 import { type JobStatus, placeOf } from '../../status/job-listing.ts'
 
-/** Names a group of rows. */
-interface GroupName {
-  readonly name: 'process_name'
-  readonly ph: 'M'
-  readonly pid: number
-  readonly args: { readonly name: string }
-}
-
-/** One bar of a Chrome trace; times in microseconds. Format: "Trace Event Format", complete events. */
-interface TraceEvent {
-  readonly name: string
-  readonly cat: string
-  readonly ph: 'X'
-  readonly ts: number
-  readonly dur: number
-  readonly pid: number
-  /** The row; bars that overlap in time get different rows. */
-  readonly tid: number
-  readonly args: Readonly<Record<string, unknown>>
-}
-
 /**
  * Converts a build's jobs to a trace, with one group per machine and one row per concurrent compile. Phases are nested
  * under their compile. Worker phases are placed by the client's clock, so clocks need not be synchronized.
+ * Format: "Trace Event Format". A bar is a complete event (`X`) with times in microseconds, `pid` is its group and `tid` its row.
  */
-export function chromeTrace(jobs: readonly JobStatus[]): {
-  readonly traceEvents: readonly (TraceEvent | GroupName)[]
-} {
+export function chromeTrace(jobs: readonly JobStatus[]) {
   const rowsByPlace = new Map<string, number[]>()
   const numberOf = (place: string) => [...rowsByPlace.keys()].indexOf(place) + 1
   const bars = jobs
     .toSorted((a, b) => a.startedAt - b.startedAt)
-    .flatMap((job): readonly TraceEvent[] => {
+    .flatMap((job) => {
       const place = placeOf(job)
       const rows = rowsByPlace.getOrInsertComputed(place, () => [])
       const pid = numberOf(place)
@@ -40,8 +18,8 @@ export function chromeTrace(jobs: readonly JobStatus[]): {
       const free = rows.findIndex((busyUntil) => busyUntil <= job.startedAt)
       const row = free < 0 ? rows.length : free
       rows[row] = job.startedAt + ms
-      const bar = (name: string, cat: string, at: number, durationMs: number, args = {}): TraceEvent => {
-        return { name, cat, ph: 'X', ts: at * 1000, dur: durationMs * 1000, pid, tid: row, args }
+      const bar = (name: string, cat: string, at: number, durationMs: number, args: Record<string, unknown> = {}) => {
+        return { name, cat, ph: 'X' as const, ts: at * 1000, dur: durationMs * 1000, pid, tid: row, args }
       }
       const details = { ...job.phases, reason: job.reason, miss: job.miss }
       return [
@@ -49,8 +27,8 @@ export function chromeTrace(jobs: readonly JobStatus[]): {
         ...phasesOf(job).map(({ name, at, ms: durationMs }) => bar(name, 'phase', at, durationMs)),
       ]
     })
-  const names = Array.from(rowsByPlace.keys(), (name): GroupName => {
-    return { name: 'process_name', ph: 'M', pid: numberOf(name), args: { name } }
+  const names = Array.from(rowsByPlace.keys(), (name) => {
+    return { name: 'process_name', ph: 'M' as const, pid: numberOf(name), args: { name } }
   })
   return { traceEvents: [...names, ...bars] }
 }

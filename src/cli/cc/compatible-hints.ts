@@ -49,13 +49,8 @@ export function unknownVersionHint(version: string): CompatibleHint {
 }
 
 /** What the user has to install and to switch on, so that the peers can help. */
-function setupHint({
-  self,
-  peers,
-  probes,
-  isOptedIn,
-  clang = firstClang(self),
-}: CompatibleView): CompatibleHint | undefined {
+function setupHint(view: CompatibleView): CompatibleHint | undefined {
+  const { self, peers, probes, isOptedIn, clang = firstClang(self) } = view
   // A node lists no compilers before it has identified them.
   if (peers.length === 0 || (clang === undefined && self.toolchains.length === 0)) return undefined
   // A machine without a clang can adopt a peer's version.
@@ -75,11 +70,7 @@ function setupHint({
 }
 
 /** `self` is set if this machine needs clang too. */
-function installSteps(
-  peers: readonly Machine[],
-  self: Machine | undefined,
-  major: number | undefined,
-): readonly string[] {
+function installSteps(peers: readonly Machine[], self: Machine | undefined, major?: number): readonly string[] {
   if (major === undefined) return [COMPATIBLE_ADVICE['same-clang'](namesOf(peers))]
   const byCommand = Map.groupBy(peers, (peer) => installClang(peer, major))
   const installs = [...byCommand].map(([command, at]) => `\`${command}\` on ${namesOf(at)}`)

@@ -8,7 +8,7 @@ import { isJobList } from '../../status/job-listing.ts'
 import { refusedPreload } from '../../tools/cc/calls/refused-environment.ts'
 import { type AskAgent, askList } from '../agent-client.ts'
 import { SUMMARY_ADVICE } from '../build/summary-advice.ts'
-import type { BuildCommand } from '../wrappers/build-environment.ts'
+import type { BuildCommand, CommandInFolder } from '../wrappers/build-environment.ts'
 
 /** A library that is preloaded into one compile is usually preloaded into all, so the last few show it. */
 const JOBS_SEARCHED = 200
@@ -25,8 +25,7 @@ export async function seenLibraryLine(
   return lineAbout('this build', seen ?? inheritedLibrary(env))
 }
 
-interface UnseenBuild extends BuildCommand {
-  readonly cwd: string
+interface UnseenBuild extends CommandInFolder {
   /** In milliseconds since 1970. */
   readonly begunAt: number
 }

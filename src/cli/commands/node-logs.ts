@@ -7,7 +7,7 @@ import { wholeNumber } from '../../node/settings/setting-kinds.ts'
 import { dayOf } from '../../status/history/day-counts.ts'
 import { type Command, option } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
-import { logFile } from '../nodes/log-file.ts'
+import { logFile } from '../nodes/state-directory.ts'
 import { numberFlag } from '../number-flag.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { timeOfDay } from '../terminal/wording.ts'
@@ -78,19 +78,14 @@ function linesOf(bytes: Buffer): readonly string[] {
 }
 
 async function sizeOf(path: string): Promise<number | undefined> {
-  const found = await stat(path).catch(() => undefined)
-  return found?.size
+  return (await stat(path).catch(() => undefined))?.size
 }
 
 async function readFrom(path: string, start: number, end: number): Promise<Buffer> {
   if (end <= start) return Buffer.alloc(0)
-  const handle = await open(path)
-  try {
-    const { buffer, bytesRead } = await handle.read(Buffer.alloc(end - start), 0, end - start, start)
-    return buffer.subarray(0, bytesRead)
-  } finally {
-    await handle.close()
-  }
+  await using handle = await open(path)
+  const { buffer, bytesRead } = await handle.read(Buffer.alloc(end - start), 0, end - start, start)
+  return buffer.subarray(0, bytesRead)
 }
 
 /** The names of pino's log levels, by the numbers used in the file. Reading a log does not need pino itself. */

@@ -4,11 +4,11 @@ import type { AskAgent } from '../agent-client.ts'
 import type { Command } from '../command.ts'
 import { answered, CommandError, EXIT } from '../exit-codes.ts'
 import { notStarted } from '../nodes/detach.ts'
-import { logFile } from '../nodes/log-file.ts'
 import { type FrozenStatus, isFrozenStatus } from '../nodes/other-version.ts'
 import { processAlive } from '../nodes/processes.ts'
 import { isRestartAnswer } from '../nodes/restart.ts'
 import { isRunningSettings } from '../nodes/settings-answers.ts'
+import { logFile } from '../nodes/state-directory.ts'
 
 const POLL_MS = 100
 

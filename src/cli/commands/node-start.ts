@@ -3,7 +3,6 @@ import type { NodeStatus } from '../../status/snapshot.ts'
 import { type Command, type Context, option } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { startDetached } from '../nodes/detach.ts'
-import { leaveStarter } from '../nodes/leave-starter.ts'
 import { nodeBanner } from '../nodes/node-banner.ts'
 import { nodeSettings, SETTING_FLAGS, settingsWarnings } from '../nodes/node-settings.ts'
 import { withToken } from '../nodes/page-link.ts'
@@ -33,7 +32,7 @@ export const nodeStart: Command = {
     for (const { problem, hint } of settingsWarnings(settings, context.stateDirectory)) {
       context.terminal.err(`warning: ${problem}\n  hint: ${hint}\n`)
     }
-    const { makeRoom, refuseSecond, runNode } = await import('../nodes/start-node.ts')
+    const { leaveStarter, makeRoom, refuseSecond, runNode } = await import('../nodes/start-node.ts')
     if (flags.background === true) leaveStarter(context.stateDirectory)
     const isDetached = flags.detach === true
     const greet = async (greeted: Context, status: NodeStatus) => {
@@ -48,16 +47,15 @@ export const nodeStart: Command = {
     const passedOn = [...words.filter((word) => word !== '--detach'), '--by-hand']
     const waiting = (pid: number) =>
       terminal.err(`waiting for the node (process ${pid}) to become ready; \`hg node logs\` shows its progress\n`)
-    const status = await startDetached(context, { ...context, flags: passedOn, waiting }, interrupted).catch(
-      (error: unknown) => {
-        if (!interrupted.aborted) throw error
-        throw new CommandError(
-          EXIT.notStarted,
-          'the node is still starting in the background',
-          'stop it with `hg node stop`',
-        )
-      },
-    )
+    const init = { ...context, flags: passedOn, waiting }
+    const status = await startDetached(context, init, interrupted).catch((error: unknown) => {
+      if (!interrupted.aborted) throw error
+      throw new CommandError(
+        EXIT.notStarted,
+        'the node is still starting in the background',
+        'stop it with `hg node stop`',
+      )
+    })
     terminal.err(nodeBanner(withToken(status), settings))
     await greet(context, status)
     return EXIT.ok

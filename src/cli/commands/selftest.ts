@@ -7,9 +7,9 @@ import { ensureNode } from '../nodes/ensure-node.ts'
 import { hasEnded } from '../nodes/processes.ts'
 import { packageVersion } from '../package-folder.ts'
 import { reportMarkdown, reportText } from '../selftest/format-report.ts'
-import { projectDirectory } from '../selftest/project-copy.ts'
 import type { Report } from '../selftest/report.ts'
 import type { SelftestInit } from '../selftest/run-selftest.ts'
+import { projectDirectory } from '../selftest/time-project.ts'
 import { paintFor } from '../terminal/paint.ts'
 import { isCompilerName } from '../wrappers/compiler-commands.ts'
 
@@ -35,7 +35,7 @@ Example: hg selftest --project ~/src/lua -- make -j4`,
     const draw = terminal.columns !== undefined && env.TERM !== 'dumb' ? terminal.raw : undefined
     const progress = (step: string) =>
       draw === undefined ? terminal.err(`self-test: ${step}\n`) : draw(`${ERASE_LINE}self-test: ${step}`)
-    const { inWorkspace } = await import('../selftest/in-workspace.ts')
+    const { inWorkspace } = await import('../selftest/run-selftest.ts')
     let report: Report
     try {
       report = await withNode(context, progress, (status) => inWorkspace(context, { status, progress }, init)).finally(
@@ -59,11 +59,8 @@ function readOptions({ flags, trailing: command = [] }: CommandCall, cwd: string
     throw new CommandError(EXIT.usage, '--json and --markdown exclude each other', 'choose one of them')
   }
   if (typeof compiler === 'string' && !isCompilerName(compiler)) {
-    throw new CommandError(
-      EXIT.usage,
-      `--compiler cannot be '${compiler}'`,
-      'name gcc or clang, as in `--compiler clang-19`',
-    )
+    const hint = 'name gcc or clang, as in `--compiler clang-19`'
+    throw new CommandError(EXIT.usage, `--compiler cannot be '${compiler}'`, hint)
   }
   if ((typeof project === 'string') !== command.length > 0) {
     const message = command.length === 0 ? '--project needs a build command' : 'a build command needs --project'

@@ -2,6 +2,7 @@ import { availableParallelism, homedir, release, totalmem } from 'node:os'
 import { parseJson } from '../../base/data/json.ts'
 import { printable } from '../../base/data/printable.ts'
 import { messageOf } from '../../base/errors.ts'
+import { outputOf } from '../../base/system/child-processes.ts'
 import { allHomes } from '../../base/system/user-home.ts'
 import { SETTINGS, type SettingName, type Settings } from '../../node/settings/settings-table.ts'
 import { isNodeStatus, isWorkerList, type WorkerStatus } from '../../status/snapshot.ts'
@@ -12,8 +13,8 @@ import { nodeSettings } from '../nodes/node-settings.ts'
 import { packageVersion } from '../package-folder.ts'
 import { byteSize, cut, duration } from '../terminal/wording.ts'
 import { compilersInPath } from '../wrappers/programs-in-path.ts'
-import { firstLineOf, runChecks } from './doctor-checks.ts'
-import { macFacts } from './mac-facts.ts'
+import type { CheckContext } from './diagnosis.ts'
+import { firstLineOf, PROGRAM_MAX_MS, runChecks } from './doctor-checks.ts'
 
 /** The lines of each section, by its key in `--json`. */
 export type BugReport = Readonly<Record<keyof typeof TITLES, readonly string[]>>
@@ -31,9 +32,7 @@ const TITLES = {
 const LOG_LINES = 60
 
 /** Collects what a bug report needs. It works without a node and with broken settings, since that is when it is needed. */
-export async function bugReport(
-  context: Pick<Context, 'ask' | 'stateDirectory' | 'env' | 'cwd' | 'clock'>,
-): Promise<BugReport> {
+export async function bugReport(context: Omit<CheckContext, 'settings'>): Promise<BugReport> {
   const { ask, stateDirectory, env } = context
   const redact = redactor(env, [homedir(), ...allHomes()])
   const section = async (collect: () => Promise<readonly string[]>) => {
@@ -65,11 +64,7 @@ export function bugReportText(report: BugReport): string {
   return sections.join('\n')
 }
 
-async function versionLines({
-  ask,
-  stateDirectory,
-  env,
-}: Pick<Context, 'ask' | 'stateDirectory' | 'env'>): Promise<readonly string[]> {
+async function versionLines({ ask, stateDirectory, env }: Omit<CheckContext, 'settings'>): Promise<readonly string[]> {
   const node = await ask('status', isNodeStatus).then(
     (status) => (status === undefined ? 'none' : `version ${status.version}, mDNS ${status.mdns ? 'on' : 'off'}`),
     messageOf,
@@ -198,4 +193,29 @@ export function redactor(env: NodeJS.ProcessEnv, homes: readonly string[]): (tex
     const plain = literals.reduce((rest, [value, replacement]) => rest.replaceAll(value, replacement), text)
     return PATTERNS.reduce((rest, [pattern, replacement]) => rest.replace(pattern, replacement), plain)
   }
+}
+
+/** Apple documents neither behaviour of its tools in /usr/bin. Both decide how often a build has to ask the compiler. */
+const QUESTIONS = [
+  {
+    question: 'make sets SDKROOT',
+    script: `printf 'a:\\n\\t@echo $$SDKROOT\\n' | /usr/bin/make -f -`,
+    sign: /\S/,
+  },
+  {
+    question: 'cc searches /usr/local/include despite -isysroot',
+    script: `sdk=$(/usr/bin/xcrun --show-sdk-path) && /usr/bin/cc -isysroot "$sdk" -### -c -x c /dev/null 2>&1`,
+    sign: /"(?:-I)?\/usr\/local\/include"/,
+  },
+] as const
+
+/** Lines for a bug report that only a real Mac can supply. The user's variables would hide what the tools do by themselves. */
+function macFacts({ DEVELOPER_DIR }: Context['env']): Promise<readonly string[]> {
+  const options = { env: { PATH: '/usr/bin:/bin', DEVELOPER_DIR }, timeout: PROGRAM_MAX_MS }
+  return Promise.all(
+    QUESTIONS.map(async ({ question, script, sign }) => {
+      const printed = await outputOf(['/bin/sh', '-c', script], options)
+      return `${question}: ${printed === undefined ? 'unknown' : sign.test(printed) ? 'yes' : 'no'}`
+    }),
+  )
 }

@@ -22,3 +22,15 @@ export interface Check {
   /** Returns one diagnosis for each thing that it checks. */
   run(context: CheckContext): Promise<Diagnosis | readonly Diagnosis[]>
 }
+
+export function ok(found: string): Diagnosis {
+  return { verdict: 'ok', found }
+}
+
+export function warn(found: string, todo: string): Diagnosis {
+  return { verdict: 'warn', found, todo }
+}
+
+export function bad(found: string, todo: string): Diagnosis {
+  return { verdict: 'bad', found, todo }
+}

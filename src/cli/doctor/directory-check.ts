@@ -3,7 +3,7 @@ import { fields, flag, nullable, text } from '../../base/data/shape.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { seenLocally } from '../../base/files/path-states.ts'
 import { AgentError } from '../agent-client.ts'
-import type { CheckContext, Diagnosis } from './diagnosis.ts'
+import { type CheckContext, type Diagnosis, warn } from './diagnosis.ts'
 import { DOCTOR_ADVICE } from './doctor-advice.ts'
 
 const isAccess = fields({ refused: nullable(text) })
@@ -26,15 +26,14 @@ export async function checkDirectory(
   const found = `the node cannot read ${directory} (${access.refused}), so builds in it are not cached`
   const restart = DOCTOR_ADVICE['node-in-terminal']
   const allow = DOCTOR_ADVICE['allow-folders']
-  return [{ verdict: 'warn', found, todo: process.platform === 'darwin' ? `${allow}; or ${restart}` : restart }]
+  return [warn(found, process.platform === 'darwin' ? `${allow}; or ${restart}` : restart)]
 }
 
 function seenDifferently(path: string): Diagnosis {
-  return {
-    verdict: 'warn',
-    found: `the node does not see the same ${path}, because it or this command runs in a container or sandbox; it cannot help with builds here`,
-    todo: DOCTOR_ADVICE['second-node'],
-  }
+  return warn(
+    `the node does not see the same ${path}, because it or this command runs in a container or sandbox; it cannot help with builds here`,
+    DOCTOR_ADVICE['second-node'],
+  )
 }
 
 /** Another check reports a node that does not answer. */

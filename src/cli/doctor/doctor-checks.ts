@@ -18,8 +18,7 @@ import { isFaultyList } from '../../status/verification.ts'
 import type { ToolCheck } from '../../tools/definition.ts'
 import { TOOLS } from '../../tools/registry.ts'
 import { type AskAgent, askList, identifyCompilers, isSilence } from '../agent-client.ts'
-import { checkCompatible } from '../cc/compatible-check.ts'
-import { checkScanner } from '../cc/scanner-check.ts'
+import { checkCompatible, checkScanner } from '../cc/doctor-checks.ts'
 import { hgPrograms, programsNamed } from '../command-name.ts'
 import { currentFolder } from '../current-folder.ts'
 import { settingsWarnings } from '../nodes/node-settings.ts'
@@ -27,19 +26,18 @@ import { isFrozen, isFrozenStatus, isUsable, otherVersionNotice } from '../nodes
 import { launcherFile, nativeRemedy, packageFolder, packageVersion } from '../package-folder.ts'
 import { faultyNotice } from '../peer-notices.ts'
 import { byteSize, counted } from '../terminal/wording.ts'
-import { launcherProgram } from '../wrappers/launcher-program.ts'
-import type { Check, CheckContext, Diagnosis, Finding } from './diagnosis.ts'
+import { launcherProgram } from '../wrappers/programs-in-path.ts'
+import { bad, type Check, type CheckContext, type Diagnosis, type Finding, ok, warn } from './diagnosis.ts'
 import { checkDirectory } from './directory-check.ts'
 import { DOCTOR_ADVICE } from './doctor-advice.ts'
-import { checkPeers } from './peers-check.ts'
+import { checkPeers, checkShipping } from './peers-check.ts'
 import { checkRecords } from './records-check.ts'
 import { checkSandbox } from './sandbox-check.ts'
-import { checkShipping } from './shipping-check.ts'
 import { checkStorage } from './storage-check.ts'
 
 /** The checks of `hg doctor`, in order. */
 export const CHECKS: readonly Check[] = [
-  { name: 'node', run: checkNode },
+  { name: 'node', run: async () => ok(`version ${process.versions.node}`) }, // `hg` does not start with an old one.
   { name: 'command', run: checkCommand },
   { name: 'settings', run: checkSettings },
   { name: 'compiler', run: checkCompiler },
@@ -83,11 +81,6 @@ function onlyFrozen(ask: AskAgent): AskAgent {
 /** The timeout for commands such as `cc --version`. */
 export const PROGRAM_MAX_MS = 10_000
 
-/** `hg` does not start with a Node that is too old. */
-async function checkNode(): Promise<Diagnosis> {
-  return ok(`version ${process.versions.node}`)
-}
-
 async function checkSettings({ settings, stateDirectory }: CheckContext): Promise<readonly Diagnosis[]> {
   return [
     ...settingsWarnings(settings, stateDirectory).map(({ problem, hint }) => warn(problem, hint)),
@@ -103,16 +96,12 @@ async function checkCompiler({ env, ask }: CheckContext): Promise<Diagnosis> {
     const [trouble, ...others] = await askList(ask, 'unidentified-compilers', isUnidentifiedList)
     if (trouble === undefined) return ok(`${name} is ${version}`)
     const more = others.length === 0 ? '' : ` (and ${counted(others.length, 'other')})`
-    return warn(
-      `${name} is ${version}, but the node cannot use ${trouble.path}${more}: ${trouble.why}`,
-      DOCTOR_ADVICE['compiler-retried'],
-    )
+    const found = `${name} is ${version}, but the node cannot use ${trouble.path}${more}: ${trouble.why}`
+    return warn(found, DOCTOR_ADVICE['compiler-retried'])
   }
-  return bad('neither cc, gcc nor clang is in PATH', COMPILER_WANTED)
+  const todo = DOCTOR_ADVICE[process.platform === 'win32' ? 'install-mingw' : 'install-compiler']
+  return bad('neither cc, gcc nor clang is in PATH', todo)
 }
-
-const COMPILER_WANTED =
-  process.platform === 'win32' ? DOCTOR_ADVICE['install-mingw'] : DOCTOR_ADVICE['install-compiler']
 
 async function checkLauncher(): Promise<Diagnosis> {
   const launcher = launcherProgram()
@@ -149,15 +138,12 @@ async function checkAgent({ ask, stateDirectory }: CheckContext): Promise<Diagno
 }
 
 async function checkMemory({ ask }: CheckContext): Promise<Diagnosis> {
-  const workers = await ask('peers', isWorkerList).catch(() => undefined)
-  const own = workers?.find(({ self }) => self)
+  const own = (await askList(ask, 'peers', isWorkerList)).find(({ self }) => self)
   const memory = { totalBytes: memoryBytes(), freeBytes: own?.freeMemoryBytes ?? Number.POSITIVE_INFINITY }
   const total = byteSize(memory.totalBytes)
   if (offeredSlots(1, 0, memory) > 0) return ok(total)
-  return warn(
-    `${byteSize(memory.freeBytes)} of ${total} are free, too little to compile for others`,
-    DOCTOR_ADVICE['free-memory'],
-  )
+  const found = `${byteSize(memory.freeBytes)} of ${total} are free, too little to compile for others`
+  return warn(found, DOCTOR_ADVICE['free-memory'])
 }
 
 async function checkPorts({ ask, settings }: CheckContext): Promise<Diagnosis> {
@@ -166,14 +152,12 @@ async function checkPorts({ ask, settings }: CheckContext): Promise<Diagnosis> {
     return ok(`the node uses ${status.httpPort} for its web page, and none for other nodes until it has members`)
   if (status !== undefined)
     return ok(`the node uses ${status.port} for other nodes and ${status.httpPort} for its web page`)
+  const { port, httpPort, httpHost } = settings
   const taken = [
-    ...((await isFree(settings.port, undefined)) ? [] : [`${settings.port} for other nodes (--port)`]),
-    ...((await isFree(settings.httpPort, settings.httpHost))
-      ? []
-      : [`${settings.httpPort} for status pages (--http-port)`]),
+    ...((await isFree(port, undefined)) ? [] : [`${port} for other nodes (--port)`]),
+    ...((await isFree(httpPort, httpHost)) ? [] : [`${httpPort} for status pages (--http-port)`]),
   ]
-  if (taken.length === 0)
-    return ok(`${settings.port} for other nodes and ${settings.httpPort} for the web page are free`)
+  if (taken.length === 0) return ok(`${port} for other nodes and ${httpPort} for the web page are free`)
   return warn(`taken: ${taken.join(', ')}`, DOCTOR_ADVICE['other-ports'])
 }
 
@@ -199,24 +183,8 @@ async function isFree(port: number, host: string | undefined): Promise<boolean> 
 }
 
 /** The first line that a program prints; undefined when there is no such program or it fails. */
-export function firstLineOf(
-  program: string,
-  args: readonly string[],
-  env: CheckContext['env'],
-): Promise<string | undefined> {
+export function firstLineOf(program: string, args: readonly string[], env: NodeJS.ProcessEnv) {
   return outputOf([program, ...args], { env, timeout: PROGRAM_MAX_MS }).then((output) => output?.split(/\r?\n/)[0])
-}
-
-function ok(found: string): Diagnosis {
-  return { verdict: 'ok', found }
-}
-
-function warn(found: string, todo: string): Diagnosis {
-  return { verdict: 'warn', found, todo }
-}
-
-function bad(found: string, todo: string): Diagnosis {
-  return { verdict: 'bad', found, todo }
 }
 
 /** Reports a second program named `hg`, which is usually Mercurial. */
@@ -225,29 +193,26 @@ async function checkCommand({ env }: Pick<CheckContext, 'env'>): Promise<readonl
   if (other === undefined) return []
   if (oursIsFirst) {
     const found = `hybridgrid's hg comes before ${other} in PATH, and passes it every command that is not its own`
-    return [{ verdict: 'warn', found, todo: DOCTOR_ADVICE['mercurial-first'] }]
+    return [warn(found, DOCTOR_ADVICE['mercurial-first'])]
   }
   const found = `hg is another program (${other}), so type \`hybridgrid\` instead`
-  if (programsNamed('hybridgrid', env).length > 0) return [{ verdict: 'ok', found }]
-  return [{ verdict: 'warn', found, todo: DOCTOR_ADVICE['add-to-path'](join(env.HG_PACKAGE || packageFolder, 'bin')) }]
+  if (programsNamed('hybridgrid', env).length > 0) return [ok(found)]
+  return [warn(found, DOCTOR_ADVICE['add-to-path'](join(env.HG_PACKAGE || packageFolder, 'bin')))]
 }
 
 /** Reports the compiles that failed on a peer and then succeeded locally. */
 async function checkPeerFailures({ ask }: Pick<CheckContext, 'ask'>): Promise<readonly Diagnosis[]> {
   const failures = await askList(ask, 'peer-failures', isPeerFailureList)
-  return failures.map(({ peer, compiler, count, source, message }) => ({
-    verdict: 'warn',
-    found: printable(
-      `${counted(count, 'compile')} with ${compiler} failed on ${peer} but succeeded locally, most recently ${source}; ${peer} said: ${message}`,
-    ),
-    todo: DOCTOR_ADVICE['report-peer-failure'],
-  }))
+  return failures.map(({ peer, compiler, count, source, message }) => {
+    const found = `${counted(count, 'compile')} with ${compiler} failed on ${peer} but succeeded locally, most recently ${source}; ${peer} said: ${message}`
+    return warn(printable(found), DOCTOR_ADVICE['report-peer-failure'])
+  })
 }
 
 /** Reports each peer that has given a wrong result. */
 async function checkQuarantine({ ask }: CheckContext): Promise<readonly Diagnosis[]> {
   const faulty = await askList(ask, 'faulty-peers', isFaultyList)
-  return faulty.map(faultyNotice).map(({ problem, hint }) => ({ verdict: 'warn', found: problem, todo: hint }))
+  return faulty.map(faultyNotice).map(({ problem, hint }) => warn(problem, hint))
 }
 
 /** The inotify limit to raise for each error. */
@@ -257,16 +222,13 @@ const REFUSALS: Readonly<Record<string, string>> = {
 }
 
 /** Checks that the directories of recent builds can be watched. Silent without a node or if compiling ahead is off. */
-async function checkWatches(
-  { ask }: Pick<CheckContext, 'ask'>,
-  platform: NodeJS.Platform = process.platform,
-): Promise<readonly Diagnosis[]> {
+async function checkWatches({ ask }: CheckContext): Promise<readonly Diagnosis[]> {
   const status = await ask('ahead', isAheadStatus).catch(() => undefined)
   if (status === undefined || !status.on) return []
   const watched = `${counted(status.folders, 'directory', 'directories')} of recent builds ${status.folders === 1 ? 'is' : 'are'} watched`
-  if (status.refused === null) return [{ verdict: 'ok', found: watched }]
-  const limit = platform === 'linux' ? REFUSALS[status.refused] : undefined
+  if (status.refused === null) return [ok(watched)]
+  const limit = process.platform === 'linux' ? REFUSALS[status.refused] : undefined
   const todo = limit === undefined ? DOCTOR_ADVICE['close-watchers'] : DOCTOR_ADVICE['raise-watches'](limit)
   const found = `the system’s limit on file watches is reached (${status.refused}): only ${watched}; files elsewhere are not compiled ahead`
-  return [{ verdict: 'warn', found, todo }]
+  return [warn(found, todo)]
 }

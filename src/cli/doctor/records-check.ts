@@ -1,5 +1,6 @@
-import { closeSync, existsSync, openSync, readSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { headOf } from '../../base/files/file-head.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { damagedCopyOf, ifNewer } from '../../base/state/format-versions.ts'
 import {
@@ -9,7 +10,7 @@ import {
   type RecordName,
 } from '../../execution/privacy/record-failure.ts'
 import { askList } from '../agent-client.ts'
-import type { CheckContext, Diagnosis } from './diagnosis.ts'
+import { bad, type CheckContext, type Diagnosis, warn } from './diagnosis.ts'
 import { DOCTOR_ADVICE } from './doctor-advice.ts'
 
 /** What happens while a record is unavailable, and what to do if it has lost rows. */
@@ -29,10 +30,10 @@ const RECORDS: Readonly<Record<RecordName, { readonly effect: string; readonly a
 }
 
 /** Reports the records of what is private that are unavailable, or were damaged. Says nothing about sound ones. */
-export async function checkRecords({
-  ask,
-  stateDirectory,
-}: Pick<CheckContext, 'ask' | 'stateDirectory'>): Promise<readonly Diagnosis[]> {
+export async function checkRecords(
+  context: Pick<CheckContext, 'ask' | 'stateDirectory'>,
+): Promise<readonly Diagnosis[]> {
+  const { ask, stateDirectory } = context
   const failures = await askList(ask, 'record-failures', isRecordFailureList)
   return RECORD_NAMES.flatMap((name) => {
     const path = join(stateDirectory, name)
@@ -46,17 +47,13 @@ function newer(name: RecordName, path: string): Diagnosis | undefined {
   if (problem === undefined) return undefined
   const { effect, afterLoss } = RECORDS[name]
   const todo = DOCTOR_ADVICE['newer-records'](afterLoss)
-  return { verdict: 'bad', found: `${problem}, so ${effect}`, todo }
+  return bad(`${problem}, so ${effect}`, todo)
 }
 
 function unavailable(name: RecordName, path: string, { why, hasLostChanges }: RecordFailure): Diagnosis {
   const { effect, afterLoss } = RECORDS[name]
   const then = hasLostChanges ? `then run \`hg node restart\`, and ${afterLoss}` : 'the node then recovers by itself'
-  return {
-    verdict: 'bad',
-    found: `${path} cannot be read or written (${why}), so ${effect}`,
-    todo: DOCTOR_ADVICE['repair-records'](then),
-  }
+  return bad(`${path} cannot be read or written (${why}), so ${effect}`, DOCTOR_ADVICE['repair-records'](then))
 }
 
 function damaged(name: RecordName, path: string): Diagnosis | undefined {
@@ -64,21 +61,14 @@ function damaged(name: RecordName, path: string): Diagnosis | undefined {
   if (!existsSync(copy)) return undefined
   const withheld =
     name === 'result-folders.sqlite' ? ', so only results that builds here have used since are shared' : ''
-  return {
-    verdict: 'warn',
-    found: `${path} was damaged and has been replaced by an empty one${withheld}`,
-    todo: DOCTOR_ADVICE['damaged-records'](RECORDS[name].afterLoss, copy),
-  }
+  return warn(
+    `${path} was damaged and has been replaced by an empty one${withheld}`,
+    DOCTOR_ADVICE['damaged-records'](RECORDS[name].afterLoss, copy),
+  )
 }
 
 /** SQLite's `user_version`, without opening the database. Source: sqlite.org/fileformat.html#the_database_header. */
 function formatInHeader(path: string): number {
-  const header = Buffer.alloc(64)
-  const descriptor = openSync(path, 'r')
-  try {
-    readSync(descriptor, header)
-  } finally {
-    closeSync(descriptor)
-  }
+  const header = headOf(path, 64)
   return header.toString('latin1').startsWith('SQLite format 3\0') ? header.readInt32BE(60) : 0
 }

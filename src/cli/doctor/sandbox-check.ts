@@ -16,7 +16,7 @@ import { ToolchainRegistry } from '../../toolchain/toolchain-registry.ts'
 import { kindOf } from '../../tools/registry.ts'
 import { nativeRemedy, sandboxFile } from '../package-folder.ts'
 import { isProgram } from '../wrappers/programs-in-path.ts'
-import type { CheckContext, Diagnosis } from './diagnosis.ts'
+import { bad, type CheckContext, type Diagnosis, ok, warn } from './diagnosis.ts'
 import { DOCTOR_ADVICE } from './doctor-advice.ts'
 import { sandboxHint } from './sandbox-hint.ts'
 
@@ -25,7 +25,7 @@ export async function checkSandbox({ ask, stateDirectory, env }: CheckContext): 
   const status = await ask('status', isNodeStatus).catch(() => undefined)
   if (status?.failing) {
     const found = `the node cannot compile for other machines: ${status.failing}`
-    return { verdict: 'bad', found, todo: DOCTOR_ADVICE['restart-worker'] }
+    return bad(found, DOCTOR_ADVICE['restart-worker'])
   }
   // Test with the same runner that a node would use.
   const folder = mkdtempSync(join(temporaryFolder(stateDirectory), 'hybridgrid-doctor-'))
@@ -35,11 +35,7 @@ export async function checkSandbox({ ask, stateDirectory, env }: CheckContext): 
     const proof = await proofOf(runner, env.PATH, folder)
     if (proof.kind === 'fit') return confinement(runner, env)
     const found = `compiles for other machines cannot be run: ${proof.why}`
-    return {
-      verdict: 'bad',
-      found,
-      todo: DOCTOR_ADVICE['worker-unfit'],
-    }
+    return bad(found, DOCTOR_ADVICE['worker-unfit'])
   } finally {
     await runner.stop()
     rmSync(folder, { recursive: true, force: true })
@@ -63,8 +59,7 @@ async function proofOf(runner: CompilerRunner, path: string | undefined, folder:
 }
 
 function confinement({ sandbox }: CompilerRunner, env: CheckContext['env']): Diagnosis {
-  if (sandbox.kind === 'namespaces')
-    return { verdict: 'ok', found: 'compiles for other machines are sandboxed in namespaces' }
+  if (sandbox.kind === 'namespaces') return ok('compiles for other machines are sandboxed in namespaces')
   const found = sandbox.restrictsFiles
     ? `compiles for other machines have no full sandbox (${sandbox.why}); Landlock guards this machine’s files, but it takes only preprocessed source and no shipped compilers`
     : `compiles for other machines are not sandboxed: ${sandbox.why}`
@@ -73,12 +68,8 @@ function confinement({ sandbox }: CompilerRunner, env: CheckContext['env']): Dia
       ? undefined
       : !isProgram(sandboxFile)
         ? nativeRemedy
-        : sandboxHint(read, { isRoot: isRoot(), sandbox: sandboxFile, env })
-  return { verdict: 'warn', found, todo: allow || DOCTOR_ADVICE['trust-members'] }
-}
-
-function isRoot(): boolean {
-  return process.getuid?.() === 0
+        : sandboxHint(read, { isRoot: process.getuid?.() === 0, sandbox: sandboxFile, env })
+  return warn(found, allow || DOCTOR_ADVICE['trust-members'])
 }
 
 function read(path: string): string | undefined {

@@ -11,7 +11,7 @@ import { namedDestinations } from '../../execution/privacy/named-destinations.ts
 import { isStorageStatus, type StorageStatus } from '../../status/storage-listing.ts'
 import { storageNotices } from '../storage-notices.ts'
 import { counted } from '../terminal/wording.ts'
-import type { CheckContext, Diagnosis } from './diagnosis.ts'
+import { type CheckContext, type Diagnosis, ok, warn } from './diagnosis.ts'
 
 /** Problems with single objects are reported for this long. */
 const RECENT_MS = 3_600_000
@@ -23,8 +23,8 @@ export async function checkStorage(context: CheckContext): Promise<readonly Diag
   const trial = (await throughNode(context)) ?? (await withoutNode(context))
   if (trial === undefined) return []
   const notices = storageNotices(trial, RECENT_MS)
-  if (notices.length > 0) return notices.map(({ problem, hint }) => ({ verdict: 'warn', found: problem, todo: hint }))
-  return [{ verdict: 'ok', found: `${trial.url} (${trial.mode}), ${counted(trial.downloaded, 'result')} downloaded` }]
+  if (notices.length > 0) return notices.map(({ problem, hint }) => warn(problem, hint))
+  return [ok(`${trial.url} (${trial.mode}), ${counted(trial.downloaded, 'result')} downloaded`)]
 }
 
 /** Only the node knows the settings of its service, and what has gone wrong in builds. */

@@ -1,21 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
-import type { Clock } from '../../base/clock.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { makeFolder } from '../../base/files/make-folder.ts'
 import { userId } from '../../base/system/user-id.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
-import type { AskAgent } from '../agent-client.ts'
+import type { NodeClient } from '../agent-client.ts'
 import { CommandError, EXIT, type ExitCode } from '../exit-codes.ts'
 import { programCommand } from '../package-folder.ts'
-import { logFile } from './log-file.ts'
-import { makeStateDirectory } from './state-directory.ts'
-
-export interface DetachComponents {
-  readonly clock: Clock
-  readonly ask: AskAgent
-}
+import { logFile, makeStateDirectory } from './state-directory.ts'
 
 export interface DetachInit {
   readonly stateDirectory: string
@@ -40,7 +33,7 @@ const TAIL_LINES = 10
  * the node.
  */
 export async function startDetached(
-  components: DetachComponents,
+  components: NodeClient,
   init: DetachInit,
   signal?: AbortSignal,
 ): Promise<NodeStatus> {
@@ -49,11 +42,12 @@ export async function startDetached(
   makeFolder(dirname(log), 0o700)
   const logStart = statSync(log, { throwIfNoEntry: false })?.size ?? 0
   const child = spawnNode(log, init)
-  const exit = exitOf(child)
+  let exitCode: number | undefined
+  child.once('exit', (code) => (exitCode = code ?? EXIT.failed)).once('error', () => (exitCode = EXIT.failed))
   const reportAt = components.clock.now() + REPORT_AFTER_MS
   let isReported = false
   const onPoll = () => {
-    if (exit.code !== undefined) throw notStarted('the node exited during startup', exit.code, log, logStart)
+    if (exitCode !== undefined) throw notStarted('the node exited during startup', exitCode, log, logStart)
     if (isReported || child.pid === undefined || components.clock.now() < reportAt) return
     init.waiting(child.pid)
     isReported = true
@@ -68,7 +62,7 @@ export async function startDetached(
 
 /** Resolves once the node with this process ID is ready. The callback runs on every poll and may throw. */
 export async function untilReady(
-  { clock, ask }: DetachComponents,
+  { clock, ask }: NodeClient,
   pid: number | undefined,
   onPoll: () => void,
   signal?: AbortSignal,
@@ -102,17 +96,6 @@ function spawnNode(log: string, { stateDirectory, env, flags }: DetachInit): Chi
   } finally {
     closeSync(output)
   }
-}
-
-function exitOf(child: ChildProcess): { readonly code: number | undefined } {
-  const exit: { code: number | undefined } = { code: undefined }
-  child.once('exit', (code) => {
-    exit.code = code ?? EXIT.failed
-  })
-  child.once('error', () => {
-    exit.code = EXIT.failed
-  })
-  return exit
 }
 
 /** The node's own error message if it logged one, otherwise the end of its log. */

@@ -1,13 +1,19 @@
+import { rmSync, statSync } from 'node:fs'
+import { join } from 'node:path'
 import { DeadlineError, withDeadline } from '../../base/async/deadline.ts'
 import { messageOf } from '../../base/errors.ts'
-import { NODE_START_MS } from '../../base/launcher/launcher-constants.ts'
+import { ifThere } from '../../base/files/if-there.ts'
+import { DEFERRED_NODE_FILE, NODE_START_MS } from '../../base/launcher/launcher-constants.ts'
 import { STARTED_BY_BUILD } from '../../status/node-fit.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
-import { isSilence } from '../agent-client.ts'
-import { type DetachComponents, type DetachInit, startDetached, untilReady } from './detach.ts'
+import { isSilence, type NodeClient } from '../agent-client.ts'
+import type { Context } from '../command.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
+import { packageVersion } from '../package-folder.ts'
+import { type DetachInit, startDetached, untilReady } from './detach.ts'
 import { endIdleNode, type FrozenStatus, isFrozenStatus, isUsable, otherVersionNotice } from './other-version.ts'
 import { processAlive } from './processes.ts'
-import { nodeStarting, startsNode } from './start-lock.ts'
+import { nodeStarting } from './start-lock.ts'
 
 /** The node that serves a build, or why there is none. */
 export type EnsuredNode =
@@ -37,7 +43,7 @@ export interface EnsureNodeInit extends Omit<DetachInit, 'flags'> {
 }
 
 /** Ensures that a local node is running, replacing an idle one of another version. Never rejects: builds work without one. */
-export async function ensureNode(components: DetachComponents, init: EnsureNodeInit): Promise<EnsuredNode> {
+export async function ensureNode(components: NodeClient, init: EnsureNodeInit): Promise<EnsuredNode> {
   const { ask, clock } = components
   try {
     const status = await ask('status', isFrozenStatus)
@@ -62,8 +68,8 @@ function found(status: FrozenStatus, { version }: EnsureNodeInit): EnsuredNode {
 }
 
 /** Starts a node, or waits for one that is already starting: every compile of a build may get here at once. */
-async function start(components: DetachComponents, init: EnsureNodeInit, signal: AbortSignal): Promise<NodeStatus> {
-  const other = await nodeStarting(init.stateDirectory, { starts: startsNode })
+async function start(components: NodeClient, init: EnsureNodeInit, signal: AbortSignal): Promise<NodeStatus> {
+  const other = await nodeStarting(init.stateDirectory)
   if (other !== undefined) {
     const onPoll = () => {
       if (!processAlive(other)) throw new Error('the node exited during startup')
@@ -72,4 +78,29 @@ async function start(components: DetachComponents, init: EnsureNodeInit, signal:
   }
   const env = { ...init.env, ...automaticNodeVariables() }
   return startDetached(components, { ...init, env, flags: AUTOMATIC_NODE_FLAGS }, signal)
+}
+
+// A build that calls no compiler starts no node. To the commands of `hg`, it looks as if it had.
+
+/** Runs a command. If that lacks the node which a recent build has done without, it starts the node and runs the command again. */
+export async function withDeferredNode<T>(context: Context, command: () => Promise<T>): Promise<T> {
+  try {
+    return await command()
+  } catch (error) {
+    if (!(error instanceof CommandError && error.reason.exit === EXIT.noNode && isDeferred(context))) throw error
+    await ensureNode(context, { ...context, version: packageVersion, waiting: () => undefined })
+    return command()
+  }
+}
+
+/** Keeps later commands from starting that node. Returns whether they would have. */
+export function cancelDeferredNode(context: Context): boolean {
+  const wasDeferred = isDeferred(context)
+  ifThere(() => rmSync(join(context.stateDirectory, DEFERRED_NODE_FILE)))
+  return wasDeferred
+}
+
+function isDeferred({ stateDirectory, clock }: Context): boolean {
+  const builtAt = ifThere(() => statSync(join(stateDirectory, DEFERRED_NODE_FILE)).mtimeMs)
+  return builtAt !== undefined && clock.wallTime() - builtAt < IDLE_EXIT_MS
 }

@@ -19,10 +19,8 @@ export interface FirstStartInit {
  * Helps a node that `hg node start` has just started to find members, if it never had any. At a terminal, it asks for the code
  * of a machine that invites, or else prints a code of its own.
  */
-export async function findMembers(
-  context: Context,
-  { status, trustsNetwork, isDetached }: FirstStartInit,
-): Promise<void> {
+export async function findMembers(context: Context, init: FirstStartInit): Promise<void> {
+  const { status, trustsNetwork, isDetached } = init
   const { ask, env, terminal } = context
   const isInteractive = env.CI === undefined && (await isAtTerminal()) // A code must not end up in a job's log.
   const node = await runningNode(context)

@@ -53,10 +53,8 @@ export function typedCode(argument: string | undefined): InviteCode {
 /** Parses `HOST`, `HOST:PORT`, `IPV6` or `[IPV6]:PORT`. */
 export function parseInviterAddress(typed: string): InviterAddress {
   const { bracketed, plain, port } = HOST_PORT.exec(isIPv6(typed) ? `[${typed}]` : typed)?.groups ?? {}
-  const address = {
-    host: bracketed ?? plain ?? '',
-    port: Number(port ?? SETTINGS.port.fallback({ hostname: '', cores: 0 })),
-  }
+  const defaultPort = SETTINGS.port.fallback({ hostname: '', cores: 0 })
+  const address = { host: bracketed ?? plain ?? '', port: Number(port ?? defaultPort) }
   const isValid = peerAddresses.parse([hostPort(address)], { folder: '' }) !== undefined
   if (isValid && (bracketed === undefined || isIPv6(bracketed))) return address
   throw new CommandError(EXIT.usage, `--peer cannot be '${typed}'`, 'it takes HOST or HOST:PORT')

@@ -1,8 +1,11 @@
 import { dirname } from 'node:path'
 import { added, both, fields, flag, list, nullable, type Shaped, text } from '../../base/data/shape.ts'
-import { HybridgridError } from '../../base/errors.ts'
+import { HybridgridError, messageOf } from '../../base/errors.ts'
 import { STATIC_PEERS_MAX } from '../../base/limits/limits.ts'
+import type { Logger } from '../../base/log.ts'
 import type { Random } from '../../base/random.ts'
+import { TrustedNetwork } from '../../node/invite/trusted-network.ts'
+import type { Answers } from '../../node/node-basics.ts'
 import {
   isKeyLocation,
   type KeyLocation,
@@ -12,7 +15,9 @@ import {
 } from '../../node/settings/key-location.ts'
 import { isHexKey } from '../../node/settings/mesh-key.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
+import type { Context } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
+import { packageVersion } from '../package-folder.ts'
 import { asDirectoryOwner } from './directory-owner.ts'
 
 /** A request to put a node on the network: with another machine's `key`, or else with its own. */
@@ -82,7 +87,7 @@ export async function changeKey(components: KeyAnswersComponents, change: KeyCha
 }
 
 /** A running node's handlers for `hg mesh invite` and `hg mesh join`. */
-export function keyAnswers(components: KeyAnswersComponents): ReadonlyMap<string, (args: unknown) => unknown> {
+export function keyAnswers(components: KeyAnswersComponents): Answers {
   const setup = (): MeshSetup => {
     const { name, meshKey, mdns, peers } = components.settings()
     const location = keyLocation(components.stateDirectory, { meshKey })
@@ -97,8 +102,38 @@ export function keyAnswers(components: KeyAnswersComponents): ReadonlyMap<string
       throw error
     }
   }
-  return new Map<string, (args: unknown) => unknown>([
+  return [
     ['mesh-setup', setup],
     ['change-key', (args) => (isKeyChange(args) ? change(args) : undefined)],
-  ])
+  ]
+}
+
+/** Connects `--trust-network` to the network, the key file and the restarts of this process's node. */
+export function trustedNetwork(
+  components: KeyAnswersComponents & Pick<Context, 'clock' | 'terminal'> & { readonly log: Logger },
+): TrustedNetwork {
+  const { clock, log, terminal } = components
+  let adopting: Promise<void> = Promise.resolve()
+  const network: TrustedNetwork = new TrustedNetwork({
+    clock,
+    exchange: async (address, offer) => {
+      const { dialInviter } = await import('../../node/invite/dial-inviter.ts') // Lazy: most nodes never need it.
+      const { NO_CODE } = await import('../../node/invite/exchange.ts')
+      const request = { ...NO_CODE, name: offer.name, offer, version: packageVersion }
+      const attempt = await dialInviter(clock, address, request)
+      return attempt.outcome === 'offered' ? attempt.offer : undefined
+    },
+    adopt: (key, name) => {
+      const adopt = async () => {
+        await changeKey(components, { key, replaces: true })
+        terminal.err(`node ${components.settings().name} has joined the mesh of ${name}\n`)
+      }
+      // One at a time, so that the last key is the one that stays.
+      adopting = adopting.then(adopt).catch((error: unknown) => {
+        network.close()
+        log.warn(`cannot join the mesh of ${name}`, { why: messageOf(error) })
+      })
+    },
+  })
+  return network
 }

@@ -1,6 +1,5 @@
 import type { Settings } from '../../node/settings/settings-table.ts'
 import { unavailableLabel } from '../../status/machine-jobs.ts'
-import type { NodeStatus } from '../../status/snapshot.ts'
 import { textTable } from '../terminal/text-table.ts'
 import { type LinkedStatus, pageLink } from './page-link.ts'
 
@@ -13,21 +12,17 @@ export function nodeBanner(status: LinkedStatus, settings: Pick<Settings, 'port'
     ['  status', `${pages}${otherThan(settings.httpPort, status.httpPort)}`],
     ['  slots', unavailableLabel(status) ?? String(status.slots)],
   ])
-  return `node ${status.name} is running\n${rows}${notices(status)
-    .map((line) => `  ${line}\n`)
-    .join('')}`
+  const { name, unsafe, mdns, sandboxMissing } = status
+  return [
+    `node ${name} is running\n${rows}`,
+    unsafe ? `  nothing is sent to other machines because ${unsafe}\n` : '',
+    mdns ? '' : '  mDNS is off: name one node with --peer to find the mesh\n',
+    sandboxMissing === null
+      ? ''
+      : `  compiles for other machines are not sandboxed (${sandboxMissing}): see \`hg doctor\`\n`,
+  ].join('')
 }
 
 function otherThan(wanted: number, got: number): string {
   return wanted === got || wanted === 0 || got === 0 ? '' : ` (${wanted} is taken)`
-}
-
-function notices({ mdns, sandboxMissing, unsafe }: NodeStatus): readonly string[] {
-  return [
-    ...(unsafe ? [`nothing is sent to other machines because ${unsafe}`] : []),
-    ...(mdns ? [] : ['mDNS is off: name one node with --peer to find the mesh']),
-    ...(sandboxMissing === null
-      ? []
-      : [`compiles for other machines are not sandboxed (${sandboxMissing}): see \`hg doctor\``]),
-  ]
 }

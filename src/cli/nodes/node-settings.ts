@@ -16,8 +16,7 @@ import type { CommandCall, Context, Flag } from '../command.ts'
 import { DOCTOR_ADVICE } from '../doctor/doctor-advice.ts'
 import { firstSentence } from '../help.ts'
 import { counted } from '../terminal/wording.ts'
-import { configFile } from './settings-files.ts'
-import { isInTmp } from './state-directory.ts'
+import { configFile, isInTmp } from './state-directory.ts'
 
 /** The flags of `hg node start`, derived from the settings table. */
 export const SETTING_FLAGS: readonly Flag[] = Object.values(SETTINGS).map((setting: Setting<unknown>) => ({
@@ -30,24 +29,21 @@ export const SETTING_FLAGS: readonly Flag[] = Object.values(SETTINGS).map((setti
   ...(setting.hidden ? { hidden: setting.hidden } : {}),
 }))
 
+export type SettingsPlace = Pick<Context, 'stateDirectory' | 'env' | 'cwd'>
+
 /** Resolves a node's settings from flags, the environment and config.toml, and finds the mesh key if the user has supplied one. */
-export async function nodeSettings(
-  flags: CommandCall['flags'],
-  { stateDirectory, env, cwd }: Pick<Context, 'stateDirectory' | 'env' | 'cwd'>,
-): Promise<Settings> {
-  const settings = resolveSettings(await settingsSources(flags, { stateDirectory, env, cwd }))
+export async function nodeSettings(flags: CommandCall['flags'], place: SettingsPlace): Promise<Settings> {
+  const settings = resolveSettings(await settingsSources(flags, place))
   if (settings.meshKey !== undefined) return settings
-  const ownKey = meshKeyFile(stateDirectory)
+  const ownKey = meshKeyFile(place.stateDirectory)
   if (isPresent(ownKey)) return { ...settings, meshKey: ownKey }
   refuseMisnamed(ownKey)
   return settings
 }
 
 /** Reads everything that a node's settings depend on. */
-export async function settingsSources(
-  flags: CommandCall['flags'],
-  { stateDirectory, env, cwd }: Pick<Context, 'stateDirectory' | 'env' | 'cwd'>,
-): Promise<SettingsSources> {
+export async function settingsSources(flags: CommandCall['flags'], place: SettingsPlace): Promise<SettingsSources> {
+  const { stateDirectory, env, cwd } = place
   const { cores } = machineCpu(systemClock)
   const machine = { hostname: hostname(), cores, memoryBytes: memoryBytes(), stateInTmp: isInTmp(stateDirectory) }
   return { flags, env, file: await readConfig(configFile(stateDirectory)), machine, cwd }
@@ -86,11 +82,8 @@ async function readConfig(path: string): Promise<{ readonly path: string; readon
   // The settings may name a mesh key, and a linked directory may hold one: going on would put the node into another mesh.
   const link = brokenLink(path)
   if (link !== undefined) {
-    throw new SettingsError(
-      'SETTINGS_FILE_BAD',
-      `the settings cannot be read: ${link} is a broken link`,
-      'mount or restore what it points to, or remove it',
-    )
+    const problem = `the settings cannot be read: ${link} is a broken link`
+    throw new SettingsError('SETTINGS_FILE_BAD', problem, 'mount or restore what it points to, or remove it')
   }
   refuseMisnamed(path)
   return undefined

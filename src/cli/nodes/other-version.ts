@@ -1,7 +1,6 @@
-import type { Clock } from '../../base/clock.ts'
 import { added, fields, flag, list, number, type Shape, type Shaped, text } from '../../base/data/shape.ts'
 import { isOlder, minorRelease } from '../../base/data/versions.ts'
-import { type AskAgent, askList, isAnything } from '../agent-client.ts'
+import { type AskAgent, askList, isAnything, type NodeClient } from '../agent-client.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { hasEnded } from './processes.ts'
 
@@ -73,7 +72,7 @@ const isLatestJob = list(fields({ startedAt: number }), 1)
  * left alone, because its options are unknown.
  */
 export async function endIdleNode(
-  { ask, clock }: { readonly ask: AskAgent; readonly clock: Clock },
+  { ask, clock }: NodeClient,
   { pid, running, queued, leavesWhenIdle }: FrozenStatus,
 ): Promise<boolean> {
   if (running + queued > 0 || !leavesWhenIdle) return false

@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { isatty } from 'node:tty'
 import type { Clock } from '../../base/clock.ts'
 import { errnoOf } from '../../base/errors.ts'
+import { fileView } from '../../base/files/file-view.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { outputOf } from '../../base/system/child-processes.ts'
 
@@ -44,9 +45,14 @@ export function commandOf(pid: number): readonly string[] | undefined {
 }
 
 /** The initial environment of one of this user's processes; empty if the system does not expose it. */
-export function environmentOf(pid: number): ReadonlyMap<string, string> {
+export function environmentOf(pid: number): NodeJS.ProcessEnv {
   const lines = ifThere(() => readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')) ?? []
-  return new Map(lines.map((line) => [line.split('=', 1)[0] ?? '', line.slice(line.indexOf('=') + 1)]))
+  return Object.fromEntries(lines.map((line) => [line.split('=', 1)[0] ?? '', line.slice(line.indexOf('=') + 1)]))
+}
+
+/** Whether a process has our user and our view of the file system: containers reuse paths for other directories. Linux only. */
+export function isOwnProcess(pid: number): boolean {
+  return ifThere(() => statSync(`/proc/${pid}`).uid === process.getuid?.() && fileView(pid) === fileView()) ?? false
 }
 
 /** Whether Ctrl-C reaches our children too: a terminal signals every process of its foreground group. */

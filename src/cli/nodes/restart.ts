@@ -1,26 +1,28 @@
+import { once } from 'node:events'
 import { accessSync, constants } from 'node:fs'
+import { rm, writeFile } from 'node:fs/promises'
+import { createServer } from 'node:net'
+import { join } from 'node:path'
 import { fields, nullable, type Shaped, text } from '../../base/data/shape.ts'
-import { messageOf } from '../../base/errors.ts'
+import { errnoOf, messageOf } from '../../base/errors.ts'
 import { ifThere } from '../../base/files/if-there.ts'
+import { isPortTaken } from '../../base/system/ports.ts'
 import { readMeshKey } from '../../node/settings/mesh-key.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
 import type { CommandCall, Context } from '../command.ts'
 import { installedFolder, programCommand } from '../package-folder.ts'
 import { nodeSettings } from './node-settings.ts'
-import { checkStartNeeds } from './start-needs.ts'
+import type { StartedNode } from './settings-answers.ts'
 
 /** A node's answer to `hg node restart`: why it would not start again, or null if it restarts. */
 export const isRestartAnswer = fields({ problem: nullable(text) })
 
-export interface RestartComponents extends Pick<Context, 'stateDirectory' | 'env' | 'cwd'> {
-  readonly flags: CommandCall['flags']
-  readonly settings: () => Settings
-  readonly restart: (settings: Settings) => void
-}
-
 /** Restarts the node with its settings as they are saved now, unless it could not start with them. */
-export async function answerRestart(components: RestartComponents): Promise<Shaped<typeof isRestartAnswer>> {
-  const { flags, settings, restart } = components
+export async function answerRestart(
+  components: StartedNode,
+  restart: (settings: Settings) => void,
+): Promise<Shaped<typeof isRestartAnswer>> {
+  const { flags, settings } = components
   try {
     const saved = await nodeSettings(flags, components)
     if (saved.meshKey !== undefined) await readMeshKey(saved.meshKey)
@@ -53,4 +55,36 @@ export function replaceProcess(words: CommandCall['words'], { env, cwd }: Pick<C
 function installedCommand({ env, cwd }: Pick<Context, 'env' | 'cwd'>): readonly string[] {
   if (env['HG_PACKAGE'] === undefined || process.platform === 'win32') return programCommand('hg')
   return ['/bin/sh', `${installedFolder({ env, cwd })}/bin/hg`]
+}
+
+/** Tries what a node needs from the machine to start, while another may be running. Rejects with what is lacking. */
+async function checkStartNeeds(
+  { httpHost, httpPort, port }: Pick<Settings, 'httpHost' | 'httpPort' | 'port'>,
+  stateDirectory: string,
+): Promise<void> {
+  await tryListening('http-port', httpPort, httpHost)
+  await tryListening('port', port)
+  const probe = join(stateDirectory, 'write-test')
+  try {
+    await writeFile(probe, '\n')
+  } catch (error) {
+    throw new Error(`${stateDirectory} cannot be written to: ${messageOf(error)}`)
+  } finally {
+    await rm(probe, { force: true }).catch(() => undefined) // It may not have been created.
+  }
+}
+
+/** A taken port is no obstacle: the running node holds it, or the new one picks another. */
+async function tryListening(setting: string, port: number, host?: string): Promise<void> {
+  const server = createServer((socket) => socket.destroy()).listen({ host, port })
+  try {
+    await once(server, 'listening')
+  } catch (error) {
+    const errno = errnoOf(error)
+    if (isPortTaken(errno, port)) return
+    if (errno === 'EACCES') throw new Error(`this user may not listen on ${setting} ${port}`)
+    throw host === undefined ? error : new Error(`http-host ${host} is not an address of this machine (${errno})`)
+  } finally {
+    server.close()
+  }
 }

@@ -1,4 +1,5 @@
 import { fields, list, nullable, type Shaped, text } from '../../base/data/shape.ts'
+import type { Answers } from '../../node/node-basics.ts'
 import { resolveSettings, sourceOf } from '../../node/settings/settings.ts'
 import { NAMED_SETTINGS, type Settings } from '../../node/settings/settings-table.ts'
 import { isAnything } from '../agent-client.ts'
@@ -12,18 +13,18 @@ const SETTINGS_MAX = 1_000
 export const isRunningSettings = list(fields({ name: text, value: isAnything, override: nullable(text) }), SETTINGS_MAX)
 export type RunningSettings = Shaped<typeof isRunningSettings>
 
-export interface SettingsAnswersComponents extends Pick<Context, 'stateDirectory' | 'env' | 'cwd'> {
+/** How a running node was started, and its present settings. */
+export interface StartedNode extends Pick<Context, 'stateDirectory' | 'env' | 'cwd'> {
   readonly flags: CommandCall['flags']
   readonly settings: () => Settings
-  readonly update: (settings: Settings) => void
 }
 
 /** The settings that change without a restart. */
 export const LIVE_SETTINGS = ['compatible', 'slots', 'workOnBattery'] as const
 
 /** A running node's handlers for `hg config`. */
-export function settingsAnswers(components: SettingsAnswersComponents): ReadonlyMap<string, () => unknown> {
-  const { flags, settings, update } = components
+export function settingsAnswers(components: StartedNode, update: (settings: Settings) => void): Answers {
+  const { flags, settings } = components
   const running = (): RunningSettings =>
     NAMED_SETTINGS.map(([name, setting]) => ({
       name: setting.key,
@@ -35,8 +36,5 @@ export function settingsAnswers(components: SettingsAnswersComponents): Readonly
     update({ ...settings(), ...Object.fromEntries(LIVE_SETTINGS.map((name) => [name, saved[name]])) })
     return running()
   }
-  return new Map<string, () => unknown>([
-    ['settings', running],
-    ['reload-settings', reload],
-  ])
+  return Object.entries({ settings: running, 'reload-settings': reload })
 }

@@ -1,4 +1,4 @@
-import { link, open, readFile, rename, rm } from 'node:fs/promises'
+import { link, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pause } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
@@ -64,12 +64,8 @@ export async function withStartLock<T>(
 }
 
 /** The process that holds the start lock, if it is still starting a node. */
-export async function nodeStarting(
-  stateDirectory: string,
-  { starts }: Pick<StartLockComponents, 'starts'>,
-): Promise<number | undefined> {
-  const owner = await ownerOf(lockFile(stateDirectory))
-  return owner !== undefined && starts(owner) ? owner : undefined
+export function nodeStarting(stateDirectory: string, { starts } = { starts: startsNode }): Promise<number | undefined> {
+  return liveOwner(lockFile(stateDirectory), starts)
 }
 
 /**
@@ -93,9 +89,7 @@ function lockFile(stateDirectory: string): string {
 
 async function take(file: string): Promise<boolean> {
   const temporary = `${file}.${process.pid}`
-  const handle = await open(temporary, 'w', 0o600)
-  await handle.writeFile(`${process.pid}\n`)
-  await handle.close()
+  await writeFile(temporary, `${process.pid}\n`, { mode: 0o600 })
   try {
     await link(temporary, file) // Atomic, so the lock never exists without its owner's ID.
     return true
@@ -109,21 +103,21 @@ async function take(file: string): Promise<boolean> {
 
 /** Removes a stale lock. Renaming it lets only one contender win, which then checks the owner again. */
 async function removeStale({ random, starts }: StartLockComponents, file: string): Promise<boolean> {
-  if (await ownerLives(file, starts)) return false
+  if ((await liveOwner(file, starts)) !== undefined) return false
   const aside = `${file}.${random.hex(8)}`
   try {
     await rename(file, aside)
   } catch {
     return true // Another process removed it.
   }
-  if (await ownerLives(aside, starts)) await link(aside, file).catch(() => undefined) // A live lock: restore it.
+  if ((await liveOwner(aside, starts)) !== undefined) await link(aside, file).catch(() => undefined) // A live lock: restore it.
   await rm(aside, { force: true })
   return true
 }
 
-async function ownerLives(file: string, starts: (pid: number) => boolean): Promise<boolean> {
+async function liveOwner(file: string, starts: (pid: number) => boolean): Promise<number | undefined> {
   const owner = await ownerOf(file)
-  return owner !== undefined && starts(owner)
+  return owner !== undefined && starts(owner) ? owner : undefined
 }
 
 async function ownerOf(file: string): Promise<number | undefined> {

@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { flushCompileCache } from 'node:module'
 import { isatty } from 'node:tty'
+import { aborted } from 'node:util'
 import { periodicPause } from '../../base/async/repeat.ts'
 import { type Clock, systemClock } from '../../base/clock.ts'
 import { errnoOf } from '../../base/errors.ts'
@@ -13,19 +14,20 @@ import { STATIC_PEERS_MAX } from '../../base/limits/limits.ts'
 import { systemRandom } from '../../base/random.ts'
 import { settingsFolder } from '../../base/state/settings-folder.ts'
 import { stateFile } from '../../base/state/state-files.ts'
+import type { Answers } from '../../node/node-basics.ts'
 import type { RunningNode } from '../../node/running-node.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
-import { isNodeFit } from '../../status/node-fit.ts'
+import { isNodeFit, STARTED_BY_BUILD } from '../../status/node-fit.ts'
 import type { NodeStatus } from '../../status/snapshot.ts'
 import { isAnything } from '../agent-client.ts'
+import { closeInherited } from '../build/descriptors.ts'
 import { KnownBuilds } from '../build/known-builds.ts'
 import { prepareCodeCache, pruneCodeCache } from '../code-cache.ts'
 import type { CommandCall, Context } from '../command.ts'
 import { CommandError, EXIT, type ExitCode, printError } from '../exit-codes.ts'
 import { followFile, launcherFile, packageVersion, pageFolder, sandboxFile } from '../package-folder.ts'
 import { otherOwner, ownerMarker } from './directory-owner.ts'
-import { keyAnswers } from './key-change.ts'
-import { logFile } from './log-file.ts'
+import { keyAnswers, trustedNetwork } from './key-change.ts'
 import { nodeBanner } from './node-banner.ts'
 import { isFrozenStatus } from './other-version.ts'
 import { withToken } from './page-link.ts'
@@ -33,9 +35,8 @@ import { hasEnded } from './processes.ts'
 import { answerRestart, replaceProcess } from './restart.ts'
 import { LIVE_SETTINGS, settingsAnswers } from './settings-answers.ts'
 import { startsNode, withStartLock } from './start-lock.ts'
-import { makeStateDirectory } from './state-directory.ts'
+import { logFile, makeStateDirectory } from './state-directory.ts'
 import { recordFileView } from './state-directory-owner.ts'
-import { trustedNetwork } from './trust-network.ts'
 import { tuneV8 } from './v8-settings.ts'
 
 /** Runs a node in this process until it is stopped. It restarts on request, and for a new identity, mesh key or temporary directory. */
@@ -72,11 +73,12 @@ export async function runNode(
     network.close()
     restartWith(changed)
   }
-  const answers = new Map([
+  const own = { ...context, flags, settings: () => settings }
+  const answers: Answers = [
     ...keyAnswers({ ...keys, restart: restartWithNewKey }),
-    ...settingsAnswers({ ...context, flags, settings: () => settings, update }),
-    ['restart', () => answerRestart({ ...context, flags, settings: () => settings, restart: replace })],
-  ])
+    ...settingsAnswers(own, update),
+    ['restart', () => answerRestart(own, replace)],
+  ]
   makeStateDirectory(stateDirectory)
   prepareCodeCache(context.env)
   const { openLog } = await import('../../node/logging.ts')
@@ -144,7 +146,7 @@ export async function runNode(
     )
     const watching = new AbortController()
     const lost = watchNodeFiles(systemClock, { stateDirectory, temporary }, watching.signal)
-    const ending = await Promise.race([node.idle, aborted(interrupted), restart.promise, lost]).finally(() =>
+    const ending = await Promise.race([node.idle, aborted(interrupted, context), restart.promise, lost]).finally(() =>
       watching.abort(),
     )
     if (ending === 'displaced') {
@@ -175,22 +177,12 @@ export async function makeRoom({ ask, clock }: Pick<Context, 'ask' | 'clock'>): 
 /** Throws `CommandError` if a node is already running with this state directory. */
 export async function refuseSecond({ ask, stateDirectory }: Pick<Context, 'ask' | 'stateDirectory'>): Promise<void> {
   const status = await ask('status', isFrozenStatus)
-  if (status !== undefined) throw alreadyRunning(status, stateDirectory)
-}
-
-export function alreadyRunning({ name, pid }: Pick<NodeStatus, 'name' | 'pid'>, stateDirectory: string): CommandError {
-  return new CommandError(
+  if (status === undefined) return
+  throw new CommandError(
     EXIT.alreadyRunning,
-    `node ${name} (process ${pid}) is already running with the state directory ${stateDirectory}`,
+    `node ${status.name} (process ${status.pid}) is already running with the state directory ${stateDirectory}`,
     'to enter a code, run `hg mesh join`; otherwise stop it with `hg node stop`, or set HG_HOME to another directory for a second node',
   )
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve()
-    signal.addEventListener('abort', () => resolve(), { once: true })
-  })
 }
 
 const CHECK_MS = 2_000
@@ -227,3 +219,23 @@ function inodeOf(path: string): Promise<bigint | 'gone' | undefined> {
     (error: unknown) => (['ENOENT', 'ENOTDIR'].includes(errnoOf(error)) ? 'gone' : undefined),
   )
 }
+
+/** Frees a background node from the process that started it, because it outlives that process and serves others. */
+export function leaveStarter(stateDirectory: string): void {
+  closeInherited()
+  process.chdir(stateDirectory)
+  if (process.env[STARTED_BY_BUILD] === undefined) return
+  process.umask((process.umask(0o077) & 0o077) | 0o022) // Only the wish to hide files from others is kept.
+  for (const [name, value = ''] of Object.entries(process.env)) if (!isKept(name, value)) delete process.env[name]
+}
+
+/** Whether a variable is a setting, or describes the user and the machine rather than one build. */
+function isKept(name: string, value: string): boolean {
+  if (name === 'TMPDIR') return MAC_USER_TMPDIR.test(value)
+  return KEPT.test(name) || (process.platform === 'win32' && KEPT_ON_WINDOWS.test(name))
+}
+
+/** PATH, RUSTUP_HOME and DEVELOPER_DIR tell where the machine's compilers are. */
+const KEPT = /^(?:HG_?\w+|XDG_\w+|HOME|PATH|SUDO_UID|TZ|RUSTUP_HOME|DEVELOPER_DIR|KUBERNETES_SERVICE_HOST)$/i
+const KEPT_ON_WINDOWS = /^(?:System\w+|Program.+|User\w+|Home\w+|\w*AppData|WinDir|ComSpec|PathExt|Te?mp)$/i
+const MAC_USER_TMPDIR = /^(?:\/private)?\/var\/folders\/[^/]+\/[^/]+\/T\/?$/

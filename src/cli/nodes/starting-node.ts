@@ -1,53 +1,38 @@
-import { readdirSync, readlinkSync, statSync } from 'node:fs'
+import { readdirSync, readlinkSync } from 'node:fs'
 import { basename } from 'node:path'
-import { fileView } from '../../base/files/file-view.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { stateFolder } from '../../base/state/state-folder.ts'
 import { databaseHome } from '../../base/system/user-home.ts'
 import type { Context } from '../command.ts'
-import { commandOf, environmentOf } from './processes.ts'
-import { nodeStarting, startsNode } from './start-lock.ts'
+import { commandOf, environmentOf, isOwnProcess } from './processes.ts'
+import { nodeStarting } from './start-lock.ts'
 
 /**
  * Finds a process that is starting this user's node. On a busy machine it may take seconds to acquire the start lock,
  * so on Linux the process list is searched too.
  */
-export async function startingNode({
-  stateDirectory,
-  env,
-  cwd,
-}: Pick<Context, 'stateDirectory' | 'env' | 'cwd'>): Promise<number | undefined> {
-  const locked = await nodeStarting(stateDirectory, { starts: startsNode })
+export async function startingNode({ stateDirectory, env, cwd }: Context): Promise<number | undefined> {
+  const locked = await nodeStarting(stateDirectory)
   if (locked !== undefined || process.platform !== 'linux') return locked
-  const stateDirectories = [
-    stateDirectory,
-    stateFolder({ platform: process.platform, env, cwd, homeFolder: databaseHome() }),
-  ]
+  const folderFor = (env: NodeJS.ProcessEnv, cwd: string | undefined) =>
+    cwd && stateFolder({ platform: 'linux', env, cwd, homeFolder: databaseHome() })
+  const ours = [stateDirectory, folderFor(env, cwd)]
+  const isOurs = (pid: number) =>
+    ours.includes(
+      folderFor(
+        environmentOf(pid),
+        ifThere(() => readlinkSync(`/proc/${pid}/cwd`)),
+      ),
+    )
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name))
-  return pids
-    .map(Number)
-    .find((pid) => pid !== process.pid && isStart(pid) && stateDirectories.includes(stateDirectoryOf(pid)))
+  return pids.map(Number).find((pid) => pid !== process.pid && isStart(pid) && isOurs(pid))
 }
 
-/**
- * Whether this is our user's `hg node start` on the same file system view: containers reuse paths for other
- * directories.
- */
+/** Whether this is our user's `hg node start`. */
 function isStart(pid: number): boolean {
   const argv = commandOf(pid) ?? []
   const at = argv.findIndex((word, index) => word === 'node' && argv[index + 1] === 'start')
-  if (!PROGRAMS.has(basename(argv[at - 1] ?? ''))) return false
-  return (
-    ifThere(() => statSync(`/proc/${pid}`).uid) === process.getuid?.() && ifThere(() => fileView(pid)) === fileView()
-  )
+  return PROGRAMS.has(basename(argv[at - 1] ?? '')) && isOwnProcess(pid)
 }
 
 const PROGRAMS: ReadonlySet<string> = new Set(['hg', 'hg.js', 'hg.ts'])
-
-function stateDirectoryOf(pid: number): string | undefined {
-  const cwd = ifThere(() => readlinkSync(`/proc/${pid}/cwd`))
-  const env = Object.fromEntries(environmentOf(pid))
-  return cwd === undefined
-    ? undefined
-    : stateFolder({ platform: process.platform, env, cwd, homeFolder: databaseHome() })
-}

@@ -7,7 +7,7 @@ import { makeFolder } from '../../base/files/make-folder.ts'
 import { namesIn } from '../../base/files/names-in.ts'
 import { closeToOthers, makePrivateFolder, privateFolder } from '../../base/files/private-folder.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
-import { SETTINGS_LINK } from '../../base/state/settings-folder.ts'
+import { SETTINGS_LINK, settingsFolder } from '../../base/state/settings-folder.ts'
 import { type StateFolderInputs, stateFolder, userHome } from '../../base/state/state-folder.ts'
 import { databaseHome } from '../../base/system/user-home.ts'
 import { userId } from '../../base/system/user-id.ts'
@@ -134,4 +134,13 @@ function isAllowed(path: string, mode: number): boolean {
   } catch {
     return false
   }
+}
+
+/** The log file of the node with this state directory. */
+export function logFile(stateDirectory: string): string {
+  return join(stateDirectory, 'logs', 'node.log')
+}
+
+export function configFile(stateDirectory: string): string {
+  return join(settingsFolder(stateDirectory), 'config.toml')
 }

@@ -56,16 +56,13 @@ export async function checkProgram(check: CompileCheck, program: TestProgram): P
   const [first = ''] = names
   checkObjects(check, program, routed)
   const inputs = names.map((name) => `${prefix}${name}.o`)
-  const failure = await linkAndRun(
-    workspace,
-    { command: compiler.command, inputs, name: prefix + first, program },
-    signal,
-  )
+  const link = { command: compiler.command, inputs, name: prefix + first, program }
+  const failure = await linkAndRun(workspace, link, signal)
   if (failure === undefined) return pass(noting(routed, elapsed(Math.max(...routed.results.map(({ ms }) => ms)))))
   const compatible = compatibleCompiler(routed)
   if (compatible !== undefined) {
     // The local objects tell a wrong object from a machine that runs no new programs.
-    const own = { command: compiler.command, inputs: names.map((name) => `${name}.o`), name: `${prefix}own`, program }
+    const own = { ...link, inputs: names.map((name) => `${name}.o`), name: `${prefix}own` }
     if ((await linkAndRun(workspace, own, signal)) === undefined)
       return fail(defect(`a program compiled by ${compatible} on ${peer.name} does not work: ${failure}`))
   }
@@ -82,10 +79,8 @@ export async function prepareProgram(
   { sources }: TestProgram,
 ): Promise<void> {
   for (const [name, text] of sources) workspace.write(`${name}.c`, text)
-  const result = await workspace.plain(
-    [compiler.command, '-c', ...Array.from(sources.keys(), (name) => `${name}.c`)],
-    signal,
-  )
+  const files = Array.from(sources.keys(), (name) => `${name}.c`)
+  const result = await workspace.plain([compiler.command, '-c', ...files], signal)
   if (result.exitCode === 0) return
   throw new CheckError({
     reason: `the test's sources do not compile on this machine even without hgbuild: ${failureLine(result)}`,
@@ -102,11 +97,8 @@ export async function checkTarget({ workspace, peer, prefix, marker, signal }: P
   // One working compiler is enough: on Windows, clang may lack the libraries that MinGW brings.
   for (const target of nativeTargets(peer)) {
     const routing = { peer: id, target, cache: 'off', fallback: 'off' } as const
-    const { results, summary } = await workspace.routed(
-      [['cc', '-g', `${file}.c`, '-o', `${file}.exe`]],
-      routing,
-      signal,
-    )
+    const command = ['cc', '-g', `${file}.c`, '-o', `${file}.exe`]
+    const { results, summary } = await workspace.routed([command], routing, signal)
     const failed = results.find(({ exitCode }) => exitCode !== 0)
     if (failed !== undefined) {
       firstProblem ??= notBuiltThere(name, target, failed)
@@ -123,10 +115,9 @@ export async function checkTarget({ workspace, peer, prefix, marker, signal }: P
 
 /** The peer compiles a new source; the second compile is a hit, and after an edit the old result is not used. */
 export async function checkCache(check: CompileCheck): Promise<Cell> {
-  const { workspace, peer, prefix, marker, signal } = check
+  const { workspace, peer, prefix, marker } = check
   const name = `${prefix}cached`
-  const routing = { peer: peer.id, cache: 'on', fallback: 'off', compatible: check.compatible } as const
-  const compile = () => workspace.routed([compileCommand(check, name)], routing, signal)
+  const compile = () => routeToPeer(check, [name], { cache: 'on' })
 
   const original = helloProgram(`${marker} ${prefix}1`, name)
   await prepareProgram(check, original)
@@ -153,13 +144,8 @@ export async function checkSyntaxError(check: CompileCheck): Promise<Cell> {
   const { workspace, peer, prefix, marker, signal } = check
   const name = `${prefix}broken`
   workspace.write(`${name}.c`, brokenSource(marker))
-  const command = compileCommand(check, name)
-  const plain = await workspace.plain(command, signal)
-  const { build, results, summary } = await workspace.routed(
-    [command],
-    { peer: peer.id, cache: 'off', fallback: 'on', compatible: check.compatible },
-    signal,
-  )
+  const plain = await workspace.plain(compileCommand(check, name), signal)
+  const { build, results, summary } = await routeToPeer(check, [name], { fallback: 'on' })
   const [reason = 'internal'] = Object.keys(summary.localReasons)
   const [routed] = results
   if (routed?.exitCode !== plain.exitCode) {
@@ -192,16 +178,17 @@ function compileCommand({ compiler, prefix }: CompileCheck, name: string): reado
   return [compiler.command, '-c', `${name}.c`, '-o', `${prefix}${name}.o`]
 }
 
+/** Compiles sources at the peer, by default without the cache and the local fallback. */
+function routeToPeer(check: CompileCheck, names: readonly string[], changes?: Partial<Routing>) {
+  const { workspace, peer, compatible, signal, onCompiled } = check
+  const commands = names.map((name) => compileCommand(check, name))
+  const routing: Routing = { peer: peer.id, cache: 'off', fallback: 'off', compatible, ...changes }
+  return workspace.routed(commands, routing, signal, (count) => onCompiled?.(count, names.length))
+}
+
 async function compileOnPeer(check: CompileCheck, names: readonly string[]): Promise<RoutedResults> {
-  const { workspace, peer, signal } = check
-  const routing: Routing = { peer: peer.id, cache: 'off', fallback: 'off', compatible: check.compatible }
-  const routed = await workspace.routed(
-    names.map((name) => compileCommand(check, name)),
-    routing,
-    signal,
-    (count) => check.onCompiled?.(count, names.length),
-  )
-  expectOnPeer(peer, routed)
+  const routed = await routeToPeer(check, names)
+  expectOnPeer(check.peer, routed)
   return routed
 }
 
@@ -210,12 +197,8 @@ function expectOnPeer({ name }: WorkerStatus, { build, results, summary }: Route
   const [reason] = Object.keys(summary.localReasons)
   if (reason !== undefined) throw new CheckError(notCompiledThere(name, reason), { build, reason })
   const failed = results.find(({ exitCode }) => exitCode !== 0)
-  if (failed !== undefined) {
-    throw new CheckError({
-      reason: `hgbuild failed: ${failureLine(failed)}`,
-      remedy: 'run `hg doctor`, and see `hg node logs`',
-    })
-  }
+  const remedy = 'run `hg doctor`, and see `hg node logs`'
+  if (failed !== undefined) throw new CheckError({ reason: `hgbuild failed: ${failureLine(failed)}`, remedy })
   const count = summary.byPlace[name] ?? 0
   if (count === results.length) return
   throw new CheckError(
@@ -276,10 +259,7 @@ export function binaryPlatform(bytes: Buffer): BinaryPlatform | undefined {
 }
 
 /** Whether a program is for such a machine. */
-export function fitsPlatform(
-  binary: BinaryPlatform,
-  { os, arch }: { readonly os: string; readonly arch: string },
-): boolean {
+export function fitsPlatform(binary: BinaryPlatform, { os, arch }: Pick<WorkerStatus, 'os' | 'arch'>): boolean {
   const format = os === 'win32' ? 'PE' : os === 'darwin' ? 'Mach-O' : 'ELF'
   const isListed = Object.values(MACHINES[format]).includes(arch)
   return binary.format === format && binary.arch === (isListed ? arch : undefined)

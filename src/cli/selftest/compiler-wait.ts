@@ -6,10 +6,6 @@ import { compilerName, type LocalCompiler } from './local-compiler.ts'
 import type { MeshCheckComponents } from './mesh-checks.ts'
 import type { Problem } from './report.ts'
 
-export interface CompilerWaitComponents extends MeshCheckComponents {
-  readonly progress: (step: string) => void
-}
-
 /** A check that failed because the peer did not offer the compiler. */
 export interface CompilerAttempt {
   readonly compiler: LocalCompiler
@@ -29,7 +25,7 @@ const IDLE_ATTEMPTS_MAX = 2
 
 /** Decides, for one check of one peer, whether a compiler is still to be expected there. */
 export class CompilerWait {
-  readonly #components: CompilerWaitComponents
+  readonly #components: MeshCheckComponents
   readonly #self: WorkerStatus
   readonly #startedAt: number
   /** The last state of a transfer that was seen, and since when. */
@@ -37,7 +33,7 @@ export class CompilerWait {
   #probingSince: number | undefined
   #idleAttempts = 0
 
-  constructor(components: CompilerWaitComponents, self: WorkerStatus) {
+  constructor(components: MeshCheckComponents, self: WorkerStatus) {
     this.#components = components
     this.#self = self
     this.#startedAt = components.clock.now()
@@ -91,10 +87,8 @@ export class CompilerWait {
     const probes = probesAt(peer, await node.probes(local.build))
     this.#idleAttempts = probes.some(({ state }) => state === 'running') ? 0 : this.#idleAttempts + 1
     if (this.#idleAttempts <= IDLE_ATTEMPTS_MAX && clock.now() - this.#probingSince < PROBES_MAX_MS) return 'again'
-    const [failure] = failureHints(
-      peer,
-      probes.filter(({ language, lto }) => language === 'c' && lto === 'none'),
-    )
+    const ofPlainC = probes.filter(({ language, lto }) => language === 'c' && lto === 'none')
+    const [failure] = failureHints(peer, ofPlainC)
     return failure ? { reason: failure.problem, remedy: failure.hint } : compilerMismatch(peer, this.#self, compiler)
   }
 }

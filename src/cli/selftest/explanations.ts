@@ -49,10 +49,7 @@ export function noCompiler(peer: WorkerStatus): Problem {
 }
 
 /** A peer's compilers of the same family and version, which may still be other builds or for other targets. */
-export function sameVersion(
-  { toolchains }: WorkerStatus,
-  { family, version }: LocalCompiler,
-): WorkerStatus['toolchains'] {
+export function sameVersion({ toolchains }: WorkerStatus, { family, version }: LocalCompiler) {
   return toolchains.filter((toolchain) => toolchain.version === `${family.replace('Apple ', '')} ${version}`)
 }
 
@@ -75,11 +72,8 @@ export function compilerMismatch(peer: WorkerStatus, self: WorkerStatus, compile
 
 const OTHER_COMPILER = 'or choose a compiler that both have: `hg selftest --compiler NAME`'
 
-function mismatchRemedy(
-  peer: WorkerStatus,
-  self: WorkerStatus,
-  { family, version, target, llvmMajor }: LocalCompiler,
-): string {
+function mismatchRemedy(peer: WorkerStatus, self: WorkerStatus, compiler: LocalCompiler): string {
+  const { family, version, target, llvmMajor } = compiler
   const { name } = peer
   if (llvmMajor !== undefined && !hasClang(peer, llvmMajor))
     return `run \`${installClang(peer, llvmMajor)}\` on ${name}; it then helps builds with \`hgbuild --compatible\``
@@ -104,15 +98,10 @@ function mismatchRemedy(
 /** Why a compile that was meant for a peer did not run there, from the reason code in the job log. */
 export function notCompiledThere(name: string, code: string): Problem {
   if (code === 'no-peers') return { reason: `${name} stopped answering`, remedy: `run \`hg doctor\` on both machines` }
-  if (code === 'peers-lost' || code === 'peers-unable' || code === 'remote-failed') {
-    return {
-      reason:
-        code !== 'remote-failed'
-          ? `${name} refused the compile or dropped the connection`
-          : `a valid source failed to compile on ${name}`,
-      remedy: `see \`hg node logs\` on both machines, and run \`hg doctor\` on ${name}`,
-    }
-  }
+  const seeLogs = `see \`hg node logs\` on both machines, and run \`hg doctor\` on ${name}`
+  if (code === 'remote-failed') return { reason: `a valid source failed to compile on ${name}`, remedy: seeLogs }
+  if (code === 'peers-lost' || code === 'peers-unable')
+    return { reason: `${name} refused the compile or dropped the connection`, remedy: seeLogs }
   const { why, remedy } = localReason(code, undefined, DEFAULT_TOOL) ?? { why: code, remedy: 'see `hg node logs`' }
   return { reason: `the compile did not run on ${name}: ${why} (${code})`, remedy }
 }

@@ -27,10 +27,7 @@ const ID_SUFFIX_LENGTH = 4
 export function reportText(report: Report, paint: Paint, columns = DEFAULT_COLUMNS): string {
   const { peers, problems, project } = report
   const notes = notesOf(report)
-  const cell = (text: string, style: PaintedCell['paint'] = String): PaintedCell => ({
-    text: printable(text),
-    paint: style,
-  })
+  const cell = (text: string, style: PaintedCell['paint'] = String) => ({ text: printable(text), paint: style })
   const styles = { pass: String, fail: paint.bad, skip: paint.muted }
   const markPassed = (text: string) => paint.good(text.slice(0, 2)) + paint.muted(text.slice(2))
   const titles = ['', '', ...ROWS.map((row) => ROW_TITLES[row])].map((title) => cell(title))
@@ -50,17 +47,15 @@ export function reportText(report: Report, paint: Paint, columns = DEFAULT_COLUM
     const lines = [...wrap(reason, width - indent.length), ...wrap(`hint: ${remedy}`, width - indent.length)]
     return `${style(label)} ${lines.join(`\n${indent}`)}\n`
   }
+  const projectTable = (timed: ProjectReport) =>
+    textTable(projectRows(timed).map(([name, value = '']) => [`  ${name}`, value]))
   return [
     `${printable(heading(report))}\n`,
     ...tables,
     ...localRows(report, notes).map((row) => `${row}\n`),
     ...notes.map((note, index) => explained(`[${index + 1}]`, note.failed ? paint.bad : paint.muted, note)),
     ...problems.map((problem) => explained('FAIL', paint.bad, problem)),
-    ...(project === null
-      ? []
-      : [
-          `${printable(projectHeading(project))}\n${textTable(projectRows(project).map((row) => row.map((text, at) => cell(at === 0 ? `  ${text}` : text))))}`,
-        ]),
+    ...(project === null ? [] : [`${printable(projectHeading(project))}\n${projectTable(project)}`]),
     `${(report.passed ? paint.good : paint.bad)(verdict(report))}\n`,
   ].join('\n')
 }
@@ -83,18 +78,14 @@ export function reportMarkdown(report: Report): string {
     ]),
   ]
   const explained = ({ reason, remedy }: Problem) => `${prose(reason)}  \n   **Hint:** ${prose(remedy)}\n`
+  const projectTable = (timed: ProjectReport) => table([['', ''], ...projectRows(timed).map((row) => row.map(escaped))])
   return [
     `${escaped(heading(report))}\n`,
     ...(peers.length === 0 ? [] : [table(checks)]),
     ...localRows(report, notes).map((row) => `${escaped(row)}\n`),
     ...notes.map((note, index) => `${index + 1}. ${explained(note)}`),
     ...problems.map((problem) => `**FAIL** ${explained(problem)}`),
-    ...(project === null
-      ? []
-      : [
-          `${prose(projectHeading(project))}\n`,
-          table([['', ''], ...projectRows(project).map((row) => row.map(escaped))]),
-        ]),
+    ...(project === null ? [] : [`${prose(projectHeading(project))}\n`, projectTable(project)]),
     `**${verdict(report)}**\n`,
   ].join('\n')
 }
@@ -106,13 +97,12 @@ interface Note extends Problem {
 /** Each explanation once, however many cells share it; failures first. */
 function notesOf({ peers, linkCache, groups, nativeStart }: Report): readonly Note[] {
   const all = peers.flatMap(({ checks }) => ROWS.map((row) => checks[row]))
-  const cells = [...all, ...[linkCache ?? [], groups ?? [], nativeStart ?? []].flat()].filter(
-    (cell) => cell.status !== 'pass',
-  )
+  const cells = [...all, linkCache ?? [], groups ?? [], nativeStart ?? []]
+    .flat()
+    .filter((cell) => cell.status !== 'pass')
+  const failuresFirst = cells.toSorted((a, b) => Number(b.status === 'fail') - Number(a.status === 'fail'))
   const notes = new Map<string, Note>()
-  for (const { status, reason, remedy } of cells.toSorted(
-    (a, b) => Number(b.status === 'fail') - Number(a.status === 'fail'),
-  )) {
+  for (const { status, reason, remedy } of failuresFirst) {
     if (!notes.has(reason)) notes.set(reason, { reason, remedy, failed: status === 'fail' })
   }
   return [...notes.values()]
@@ -153,13 +143,8 @@ function projectHeading({ directory, command }: ProjectReport): string {
   return `Clean builds of ${directory} with \`${command.join(' ')}\`, without the cache`
 }
 
-function projectRows({
-  plainMs,
-  hgbuildMs,
-  speedup,
-  compiles,
-  localReasons,
-}: ProjectReport): readonly (readonly string[])[] {
+function projectRows(project: ProjectReport): readonly (readonly string[])[] {
+  const { plainMs, hgbuildMs, speedup, compiles, localReasons } = project
   const times = (all: readonly number[]) => `${elapsed(median(all))}, the median of ${all.map(elapsed).join(', ')}`
   const reasons = Object.entries(localReasons).map(([reason, count]) => `${briefReason(reason)}: ${count}`)
   return [
@@ -173,12 +158,11 @@ function projectRows({
   ]
 }
 
+type Column = readonly PaintedCell[]
+
 /** Splits columns into groups that fit a width; each group has at least one. */
-function splitToWidth(
-  columns: readonly (readonly PaintedCell[])[],
-  width: number,
-): readonly (readonly (readonly PaintedCell[])[])[] {
-  const groups: (readonly PaintedCell[])[][] = []
+function splitToWidth(columns: readonly Column[], width: number): readonly (readonly Column[])[] {
+  const groups: Column[][] = []
   let left = 0
   for (const column of columns) {
     const needed = widthOf(column) + 2
@@ -192,7 +176,7 @@ function splitToWidth(
   return groups
 }
 
-function widthOf(column: readonly PaintedCell[]): number {
+function widthOf(column: Column): number {
   return Math.max(...column.map(({ text }) => textWidth(text)))
 }
 

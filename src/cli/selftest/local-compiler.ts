@@ -20,17 +20,11 @@ type Runner = Pick<Workspace, 'directory' | 'write' | 'plain'>
 
 const USUAL_COMPILERS = ['cc', 'gcc', 'clang']
 
-const INSTALL_COMPILER: Readonly<Record<string, string>> = {
-  darwin: 'install the command line tools: `xcode-select --install`',
-  win32: 'install MinGW-w64 (MSYS2 has it) or LLVM, and add its `bin` folder to PATH',
-}
-
 /** How to get a C compiler on a system. */
 export function installCompiler(os: string): string {
-  return (
-    INSTALL_COMPILER[os] ??
-    'install gcc or clang with the C library headers (Debian: `sudo apt install build-essential`)'
-  )
+  if (os === 'darwin') return 'install the command line tools: `xcode-select --install`'
+  if (os === 'win32') return 'install MinGW-w64 (MSYS2 has it) or LLVM, and add its `bin` folder to PATH'
+  return 'install gcc or clang with the C library headers (Debian: `sudo apt install build-essential`)'
 }
 
 /** Finds the compiler, and makes sure that it builds a program by itself: its faults are not to be blamed on peers. */

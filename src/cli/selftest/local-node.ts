@@ -1,7 +1,6 @@
 import { get } from 'node:http'
 import { json } from 'node:stream/consumers'
 import { withDeadline } from '../../base/async/deadline.ts'
-import type { Clock } from '../../base/clock.ts'
 import type { Shape } from '../../base/data/shape.ts'
 import { isJobList, type JobStatus } from '../../status/job-listing.ts'
 import {
@@ -13,8 +12,9 @@ import {
 } from '../../status/snapshot.ts'
 import { isUnreachedList, type UnreachedPeer } from '../../status/unreached.ts'
 import type { ProbeStatus } from '../../tools/cc/compatible/probe-listing.ts'
-import { type AskAgent, isSilence } from '../agent-client.ts'
+import { isSilence } from '../agent-client.ts'
 import { probesOf } from '../cc/compatible-hints.ts'
+import type { Context } from '../command.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
 import { pageLink } from '../nodes/page-link.ts'
 
@@ -40,10 +40,7 @@ const ATTEMPTS = 3
 /** Includes the time that the node waits for the coordinator. */
 const PAGE_MAX_MS = 10_000
 
-export function localNode(
-  { ask, clock }: { readonly ask: AskAgent; readonly clock: Clock },
-  status: NodeStatus,
-): LocalNode {
+export function localNode({ ask, clock }: Pick<Context, 'ask' | 'clock'>, status: NodeStatus): LocalNode {
   const query = async <T>(question: string, shape: Shape<T>, args?: unknown): Promise<T> => {
     for (let attempt = 1; ; attempt++) {
       try {

@@ -9,6 +9,14 @@ import { type Cell, fail, fillColumn, type PeerReport, type Problem, pass, platf
 export interface MeshCheckComponents {
   readonly clock: Clock
   readonly node: LocalNode
+  /** Hears what is tested next. */
+  readonly progress: (step: string) => void
+}
+
+/** Whether this node uses mDNS, and whom it has found but not reached. */
+interface Search {
+  readonly mdns: boolean
+  readonly unreached: readonly UnreachedPeer[]
 }
 
 /** Peers send a heartbeat every second while they are watched, and the node gives up on one after ten. */
@@ -58,10 +66,7 @@ export async function checkListed(
 }
 
 /** Only a fault on this machine fails the cell: a peer's own choice to run without mDNS cannot be told from here. */
-export function checkDiscovery(
-  { name, foundBy, foundInMs }: WorkerStatus,
-  { mdns, unreached }: { readonly mdns: boolean; readonly unreached: readonly UnreachedPeer[] },
-): Cell {
+export function checkDiscovery({ name, foundBy, foundInMs }: WorkerStatus, { mdns, unreached }: Search): Cell {
   if (foundBy === 'mdns') return pass(typeof foundInMs === 'number' ? `mDNS, ${elapsed(foundInMs)}` : 'mDNS')
   if (!mdns) return skip(MDNS_OFF)
   const remedy = `to test discovery, run ${name} with mDNS on the same network, and let UDP port 5353 in on both machines`
@@ -81,10 +86,7 @@ const MDNS_OFF: Problem = {
 }
 
 /** Columns for the nodes that were seen or named but are not in the mesh. */
-export function unreachedColumns(
-  unreached: readonly UnreachedPeer[],
-  { peers }: { readonly peers: number },
-): readonly PeerReport[] {
+export function unreachedColumns(unreached: readonly UnreachedPeer[], peers: number): readonly PeerReport[] {
   return unreached
     .filter((entry) => !isAboutThisNode(entry))
     .map((entry) => {
@@ -105,13 +107,7 @@ export function latecomerColumn(peer: WorkerStatus): PeerReport {
 }
 
 /** Why there is not a single column. */
-export function noPeers({
-  mdns,
-  unreached,
-}: {
-  readonly mdns: boolean
-  readonly unreached: readonly UnreachedPeer[]
-}): Problem {
+export function noPeers({ mdns, unreached }: Search): Problem {
   const deaf = unreached.find(({ reason }) => reason === DEAF)
   if (deaf !== undefined) return problemOf(deaf)
   return mdns

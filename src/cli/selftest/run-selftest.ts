@@ -1,10 +1,21 @@
 import assert from 'node:assert'
-import type { WorkerStatus } from '../../status/snapshot.ts'
+import { setMaxListeners } from 'node:events'
+import { messageOf } from '../../base/errors.ts'
+import { resolveUserPath } from '../../base/launcher/user-path.ts'
+import type { NodeStatus, WorkerStatus } from '../../status/snapshot.ts'
+import type { Context } from '../command.ts'
+import { CommandError, EXIT } from '../exit-codes.ts'
+import { nativeRemedy } from '../package-folder.ts'
+import { launcherProgram } from '../wrappers/programs-in-path.ts'
+import { checkGroups, checkLinkCache, checkNativeStart } from './local-checks.ts'
 import { compilerName, findLocalCompiler, type LocalCompiler } from './local-compiler.ts'
+import { localNode } from './local-node.ts'
 import { latecomerColumn, noPeers, unreachedColumns } from './mesh-checks.ts'
 import { countCells, type PeerReport, type Problem, platformName, type Report } from './report.ts'
+import { programRunner } from './run-program.ts'
 import { type TestPeersComponents, testPeers } from './test-peers.ts'
 import { type Project, timeProject } from './time-project.ts'
+import { Workspace } from './workspace.ts'
 
 export interface SelftestComponents extends TestPeersComponents {
   /** The checks that need no peer. */
@@ -43,14 +54,11 @@ export async function runSelftest(
   const present = await node.workers()
   const isAmong = (workers: readonly WorkerStatus[], { id }: WorkerStatus) => workers.some((each) => each.id === id)
   const lost = new Set<string | null>(peers.filter((peer) => !isAmong(present, peer)).map((peer) => peer.name))
+  const strangers = latest.filter((entry) => !lost.has(entry.name)) // A peer that was lost has its column already.
   const columns = [
     ...tested,
     ...present.filter((worker) => !worker.self && !isAmong(peers, worker)).map(latecomerColumn),
-    // A peer that was lost during the test has its column already.
-    ...unreachedColumns(
-      latest.filter((entry) => !lost.has(entry.name)),
-      { peers: peers.length },
-    ),
+    ...unreachedColumns(strangers, peers.length),
   ]
 
   const problems: Problem[] = []
@@ -96,5 +104,37 @@ async function survey({ clock, node }: TestPeersComponents, signal: AbortSignal)
     const peers = workers.filter((worker) => !worker.self)
     if ((peers.length > 0 && self.upMs >= GATHERING_MS) || clock.now() >= until) return { self, peers, unreached }
     await clock.sleep(SEARCH_PAUSE_MS, signal)
+  }
+}
+
+/** Runs the self-test in a temporary directory, and removes that afterwards. */
+export async function inWorkspace(
+  context: Context,
+  { status, progress }: { readonly status: NodeStatus; readonly progress: (step: string) => void },
+  init: SelftestInit,
+): Promise<Report> {
+  const { clock, random, stateDirectory, cwd, interrupted } = context
+  const { HG_MESH_KEY: key } = context.env
+  const env = { ...context.env, HG_MESH_KEY: key && resolveUserPath(cwd, key) } // The compiles run in another directory.
+  const launcher = launcherProgram()
+  if (launcher === undefined) throw new CommandError(EXIT.failed, 'the launcher is not built', nativeRemedy)
+  const node = localNode(context, status)
+  const workspace = new Workspace({ clock, random, node, run: programRunner(clock) }, { stateDirectory, env, launcher })
+  const ended = new AbortController()
+  const signal = AbortSignal.any([interrupted, ended.signal])
+  setMaxListeners(0, signal) // One for each peer.
+  try {
+    const check = { clock, workspace, env, signal }
+    const checkCompiler = async (compiler: LocalCompiler) => ({
+      linkCache: await checkLinkCache(check, compiler),
+      groups: await checkGroups(context.ask, { command: compiler.command, cwd: workspace.directory, env }),
+      nativeStart: await checkNativeStart(check, { launcher: launcher.file, stateDirectory }),
+    })
+    return await runSelftest({ clock, node, workspace, progress, checkCompiler }, init, signal)
+  } finally {
+    ended.abort() // After an error, checks of other peers may still be running.
+    await workspace.remove().catch((error) => {
+      context.terminal.err(`warning: ${workspace.directory} could not be removed: ${messageOf(error)}\n`)
+    })
   }
 }

@@ -33,8 +33,6 @@ import { helloProgram, largeProgram, manyFilesProgram, simpleProgram, type TestP
 
 export interface TestPeersComponents extends MeshCheckComponents {
   readonly workspace: PeerCheck['workspace']
-  /** Hears what is tested next. */
-  readonly progress: (step: string) => void
 }
 
 export interface TestPeersInit {
@@ -59,7 +57,7 @@ interface Column {
   compatible: boolean
 }
 
-type CompileRow = { readonly row: ReportRow; readonly peersAtOnce: number } & (
+type CompileRow = { readonly row: ReportRow; readonly peersAtOnce?: number } & (
   | { readonly program: (marker: string) => TestProgram }
   | { readonly withCompiler: (check: CompileCheck) => Promise<Cell> }
   | { readonly withoutCompiler: (check: PeerCheck) => Promise<Cell> }
@@ -68,13 +66,13 @@ type CompileRow = { readonly row: ReportRow; readonly peersAtOnce: number } & (
 const PEERS_AT_ONCE = 8
 
 const COMPILE_ROWS: readonly CompileRow[] = [
-  { row: 'simple', peersAtOnce: PEERS_AT_ONCE, program: simpleProgram },
-  { row: 'stdio', peersAtOnce: PEERS_AT_ONCE, program: helloProgram },
-  { row: 'target', peersAtOnce: PEERS_AT_ONCE, withoutCompiler: checkTarget },
-  { row: 'cache', peersAtOnce: PEERS_AT_ONCE, withCompiler: checkCache },
-  { row: 'large', peersAtOnce: PEERS_AT_ONCE, program: largeProgram },
+  { row: 'simple', program: simpleProgram },
+  { row: 'stdio', program: helloProgram },
+  { row: 'target', withoutCompiler: checkTarget },
+  { row: 'cache', withCompiler: checkCache },
+  { row: 'large', program: largeProgram },
   { row: 'many', peersAtOnce: 3, program: manyFilesProgram }, // Each is 100 processes on this machine.
-  { row: 'syntaxError', peersAtOnce: PEERS_AT_ONCE, withCompiler: checkSyntaxError },
+  { row: 'syntaxError', withCompiler: checkSyntaxError },
   { row: 'latency', peersAtOnce: 1, withCompiler: checkLatency }, // Others would distort the times.
 ]
 
@@ -101,7 +99,7 @@ export async function testPeers(
     components.progress(ROW_TITLES[row.row])
     const check = withProgress(components, ROW_TITLES[row.row], rowCheck(components, init, row, signal))
     const maxMs = row.row === 'many' ? MANY_FILES_MAX_MS : CHECK_MAX_MS
-    await forEachColumn(columns, row.peersAtOnce, signal, async (column) => {
+    await forEachColumn(columns, row.peersAtOnce ?? PEERS_AT_ONCE, signal, async (column) => {
       const known = column.rest ?? ('withoutCompiler' in row ? undefined : column.mismatch)
       column.cells[row.row] = known ?? (await testCell(components, init, column, { check, maxMs }, signal))
     })

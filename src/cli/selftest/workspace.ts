@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { temporaryFolder } from '../../base/files/temporary-folder.ts'
@@ -11,7 +12,7 @@ import type { BuildSummary } from '../../status/snapshot.ts'
 import { MADE_BY_PEERS } from '../../toolchain/targets.ts'
 import { TARGET_OPTION } from '../build/target-option.ts'
 import { programCommand } from '../package-folder.ts'
-import type { LauncherProgram } from '../wrappers/launcher-program.ts'
+import type { LauncherProgram } from '../wrappers/programs-in-path.ts'
 import type { LocalNode } from './local-node.ts'
 import type { ProgramResult, RunProgram } from './run-program.ts'
 
@@ -23,7 +24,6 @@ export interface WorkspaceComponents {
 }
 
 export interface WorkspaceInit {
-  /** The state directory. */
   readonly stateDirectory: string
   readonly env: NodeJS.ProcessEnv
   readonly launcher: LauncherProgram
@@ -62,7 +62,7 @@ export class Workspace {
   readonly #components: WorkspaceComponents
   readonly #init: WorkspaceInit
   readonly #env: NodeJS.ProcessEnv
-  readonly #running = new Set<Promise<unknown>>()
+  readonly #running = new RunningTasks()
 
   constructor(components: WorkspaceComponents, init: WorkspaceInit) {
     this.#components = components
@@ -133,14 +133,12 @@ export class Workspace {
 
   /** Waits for the commands that were aborted to exit, and removes the directory. */
   async remove(): Promise<void> {
-    await Promise.allSettled(this.#running)
+    await this.#running.ended()
     // Virus scanners on Windows keep new programs open for a moment.
     await rm(this.directory, { recursive: true, force: true, maxRetries: 10 })
   }
 
   #run(command: readonly string[], cwd: string, env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<ProgramResult> {
-    const running = this.#components.run(command, { cwd, env: { ...this.#env, PWD: cwd, ...env } }, signal)
-    this.#running.add(running)
-    return running.finally(() => this.#running.delete(running))
+    return this.#running.track(this.#components.run(command, { cwd, env: { ...this.#env, PWD: cwd, ...env } }, signal))
   }
 }

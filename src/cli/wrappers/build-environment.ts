@@ -15,6 +15,10 @@ export interface BuildCommand {
   readonly env: NodeJS.ProcessEnv
 }
 
+export interface CommandInFolder extends BuildCommand {
+  readonly cwd: string
+}
+
 export interface RoutedBuild extends BuildCommand {
   /** Whether compilers that are called by absolute path are intercepted too. */
   readonly catchesPaths: boolean
@@ -60,7 +64,7 @@ export function routedBuild(compilers: CompilersFolder, command: BuildCommand, i
 }
 
 /** Keeps ccache and sccache from giving the objects of compatible compilers to builds that did not opt in. */
-function forOtherCaches(env: BuildCommand['env']): BuildCommand['env'] {
+function forOtherCaches(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const choice = parseSwitch(env['HG_COMPATIBLE'])
   if (choice === undefined) return {}
   // Without either option the node's setting decides, so `--no-compatible` needs entries of its own too.
@@ -186,19 +190,10 @@ function hgbuildIn(wrappedPath: string): string {
  */
 function recordsCompilers([program = '']: readonly string[], native: boolean): boolean {
   if (programName(program) === 'cmake') return native
-  return !BUILDERS.has(programName(program))
+  return !BUILDERS.test(programName(program))
 }
 
-const BUILDERS: ReadonlySet<string> = new Set([
-  'make',
-  'gmake',
-  'mingw32-make',
-  'bmake',
-  'remake',
-  'ninja',
-  'ninja-build',
-  'samu',
-])
+const BUILDERS = /^(?:(?:g|b|re|mingw32-)?make|ninja(?:-build)?|samu)$/
 
 /** Variables that select a build's compilers, in the environment or as `VAR=value` arguments. */
 const COMPILER_VARIABLES: ReadonlySet<string> = new Set([

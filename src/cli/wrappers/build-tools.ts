@@ -1,5 +1,5 @@
 import { realpathSync, statSync } from 'node:fs'
-import { basename, delimiter, isAbsolute, join, resolve } from 'node:path'
+import { basename, delimiter, isAbsolute, join } from 'node:path'
 import { headOf } from '../../base/files/file-head.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { namesIn } from '../../base/files/names-in.ts'
@@ -8,7 +8,7 @@ import { programName } from '../../base/programs/program-name.ts'
 import { TOOL_PROGRAMS } from '../../base/programs/tool-programs.ts'
 import { loaderOf, SANITIZER_RUNTIME } from '../../toolchain/program-loader.ts'
 import { isOneCompile } from './compiler-commands.ts'
-import { findProgram } from './programs-in-path.ts'
+import { locateProgram, type Place } from './programs-in-path.ts'
 
 const STARTERS = Object.values(TOOL_PROGRAMS).flatMap<string>(({ startedBy }) => startedBy)
 
@@ -77,30 +77,21 @@ export function foldersOf(path: string): readonly string[] {
 }
 
 /** Whether a command starts with a build tool, or with a script that one runs. `tools` are those in PATH. */
-export function isRunByTool(
-  program: string,
-  tools: ReadonlySet<string>,
-  at: { readonly path: string; readonly cwd: string },
-): boolean {
-  const file = program.includes('/') ? resolve(at.cwd, program) : findProgram(program, at.path)
-  if (file === undefined) return false
-  const [, interpreter = ''] = INTERPRETER.exec(headOf(file, LINE_BYTES).toString('latin1')) ?? []
-  return [file, interpreter].some(
-    (each) => tools.has(each) || (isBuildTool(basename(each)) && preloadableTools([each]).length > 0),
-  )
+export function isRunByTool(program: string, tools: ReadonlySet<string>, at: Place): boolean {
+  const file = locateProgram(program, at)
+  const isTool = (each: string) =>
+    tools.has(each) || (isBuildTool(basename(each)) && preloadableTools([each]).length > 0)
+  return file !== undefined && [file, interpreterOf(file) ?? ''].some(isTool)
 }
 
 /**
  * Whether the library can follow a command that is no known build tool. Its program must start others through the C
  * library. Go makes system calls instead, and needs the wrappers in PATH.
  */
-export function isFollowable(
-  [program = '', ...args]: readonly string[],
-  at: { readonly path: string; readonly cwd: string },
-): boolean {
-  const file = program.includes('/') ? resolve(at.cwd, program) : findProgram(program, at.path)
-  if (file === undefined || isOneCompile([program, ...args])) return false
-  const [, interpreter = file] = INTERPRETER.exec(headOf(file, LINE_BYTES).toString('latin1')) ?? []
+export function isFollowable(words: readonly string[], at: Place): boolean {
+  const file = locateProgram(words[0] ?? '', at)
+  if (file === undefined || isOneCompile(words)) return false
+  const interpreter = interpreterOf(file) ?? file
   if (preloadableTools([interpreter]).length === 0 || (statSync(interpreter).mode & SET_ID) !== 0) return false
   const head = headOf(interpreter, HEAD_BYTES).toString('latin1')
   return (OF_SYSTEM.test(interpreter) || STARTING_FUNCTION.test(head)) && !head.includes(GO_NOTE)
@@ -113,10 +104,13 @@ export function mayStartPrograms(file: string): boolean {
   return loaderOf(head) === undefined || STARTING_FUNCTION.test(text) || text.includes(GO_NOTE)
 }
 
-const INTERPRETER = /^#![ \t]*([^\s]+)/
-/** An entry of a program's table of dynamic symbols. */
+function interpreterOf(script: string): string | undefined {
+  return /^#![ \t]*([^\s]+)/.exec(headOf(script, LINE_BYTES).toString('latin1'))?.[1]
+}
+
 /** Any other program may be a project's own test, which gets the library only if it needs it. */
 const OF_SYSTEM = /^(?:\/usr)?\/s?bin\/|^\/usr\/(?:lib|local\/bin\/)/
+/** An entry of a program's table of dynamic symbols. */
 const STARTING_FUNCTION = /\0(?:exec[lv]p?e?|posix_spawnp?|system)\0/
 /** The type and name of the ELF note with a Go program's build ID. */
 const GO_NOTE = '\x04\0\0\0Go\0\0'

@@ -4,32 +4,27 @@ import {
   readFileSync,
   readlinkSync,
   realpathSync,
-  renameSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { basename, delimiter, dirname, isAbsolute, join, resolve, sep } from 'node:path'
-import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/data/digest.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { makeFolder } from '../../base/files/make-folder.ts'
 import { realName } from '../../base/launcher/wrapper-record.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
 import { COMMAND_STARTERS } from '../../base/programs/build-systems.ts'
-import type { Random } from '../../base/random.ts'
 import { moduleScanners } from '../cc/compiler-programs.ts'
 import { COMPILE_RECORDERS, isRunByTool, WRAPPED_BUILD_TOOLS } from './build-tools.ts'
 import { isWrappedName } from './compiler-commands.ts'
 import { compilerAt, compilersToWrap } from './compilers-in-path.ts'
 import { compilersRoot, compilersRoots } from './compilers-root.ts'
 import { mirrorDataFiles } from './data-files.ts'
-import type { LauncherProgram } from './launcher-program.ts'
-import { linkSharedTree, ownWrappers } from './linked-trees.ts'
-import { isDirectory, linkSurroundings, shadowingSiblings, siblingsIn } from './mirror.ts'
+import { isDirectory, linkSharedTree, linkSurroundings, ownWrappers, shadowingSiblings, siblingsIn } from './mirror.ts'
 import { type Preload, preloadLibrary } from './preload.ts'
-import { findProgram, isProgram, pathWithout } from './programs-in-path.ts'
-import { stampOf, WrapperFiles } from './wrapper-files.ts'
+import { findProgram, isProgram, type LauncherProgram, pathWithout } from './programs-in-path.ts'
+import { markAsUsed, replaceWith, stampOf, type WrapperComponents, WrapperFiles } from './wrapper-files.ts'
 import {
   makeOwnFolder,
   RECORD,
@@ -42,11 +37,6 @@ import {
   type WrapperTree,
   wrapperTrees,
 } from './wrapper-trees.ts'
-
-export interface CompilersFolderComponents {
-  readonly clock: Clock
-  readonly random: Random
-}
 
 export interface CompilersFolderInit {
   readonly stateDirectory: string
@@ -74,13 +64,13 @@ export interface PreparedPath {
  * Build trees keep these paths for years, so an obsolete or unused tree becomes a link to another with its compilers.
  */
 export class CompilersFolder {
-  readonly #components: CompilersFolderComponents
+  readonly #components: WrapperComponents
   readonly #stateDirectory: string
   readonly #launcher: LauncherProgram | undefined
   #root: string | undefined
   #files: WrapperFiles | undefined
 
-  constructor(components: CompilersFolderComponents, { stateDirectory, launcher }: CompilersFolderInit) {
+  constructor(components: WrapperComponents, { stateDirectory, launcher }: CompilersFolderInit) {
     this.#components = components
     this.#stateDirectory = stateDirectory
     this.#launcher = launcher
@@ -89,7 +79,7 @@ export class CompilersFolder {
   /** Returns `path` with each directory of wrappers before the directory that it mirrors, and `hgbuild` first. */
   prepare(path: string, { withNice = false, withPreload = false }: PreparedPath = {}): string {
     const others = compilersRoots(this.#stateDirectory).reduce(pathWithout, path)
-    const compilers = compilersToWrap(others, this.#ownFile())
+    const compilers = compilersToWrap(others, this.#launcher?.file)
     const withCompilers = new Set([...compilers.keys()].map((program) => dirname(program)))
     // The shared tree is the same whichever of its tools an environment hides.
     const ofCompilers = others.split(delimiter).filter((entry) => entry !== '' && withCompilers.has(resolve(entry)))
@@ -98,7 +88,7 @@ export class CompilersFolder {
     const nice = withNice ? findProgram('nice', others) : undefined
     const led = new Set([...wrapped.keys()].map((program) => dirname(program)))
     for (const file of shadowingSiblings(led, others)) {
-      if (!wrapped.has(file) && compilerAt(file, this.#ownFile()) === file) wrapped.set(file, [file])
+      if (!wrapped.has(file) && compilerAt(file, this.#launcher?.file) === file) wrapped.set(file, [file])
     }
     const tools = new Map([...wrapped].filter(([program]) => !withCompilers.has(dirname(program))))
     const rest = new Map([...wrapped].filter(([program]) => !tools.has(program)))
@@ -116,7 +106,7 @@ export class CompilersFolder {
   /** The wrapper for the compiler at an absolute path; undefined if that is no compiler or is already a wrapper. */
   wrapper(compiler: string): string | undefined {
     const isCompiler = isAbsolute(compiler) && isWrappedName(compiler) && isProgram(compiler)
-    if (!isCompiler || compilerAt(compiler, this.#ownFile()) !== compiler) return undefined
+    if (!isCompiler || compilerAt(compiler, this.#launcher?.file) !== compiler) return undefined
     const file = resolve(compiler)
     // Normalizing `link/..` can change which file a path refers to.
     if (ifThere(() => realpathSync.native(file)) !== realpathSync.native(compiler)) return undefined
@@ -132,9 +122,8 @@ export class CompilersFolder {
    * in `named`. Undefined if preloading is not available.
    */
   preload(tools: readonly string[], led: string, named: readonly string[]): Preload | undefined {
-    if (this.#launcher === undefined) return undefined
+    if (this.#launcher?.preload === undefined) return undefined
     const { file: launcher, preload: library } = this.#launcher
-    if (library === undefined) return undefined
     const [folder = ''] = led.split(delimiter)
     const inPath = [...readRecord(folder).keys()].filter(
       (name) => isWrappedName(name) || COMPILE_RECORDERS.includes(basename(name)),
@@ -150,43 +139,27 @@ export class CompilersFolder {
       const top = this.#fill('abs', new Map(scanners.map((scanner) => [scanner, [scanner]])), [])
       for (const scanner of scanners) wrappers.set(scanner, join(top, nameBelow(scanner)))
     }
-    return preloadLibrary(this.#components, {
-      root: this.#open(),
-      library,
-      launcher,
-      path: led,
-      tools,
-      wrappers,
-      mirrors: mirrorsIn(led),
-    })
+    const init = { root: this.#open(), library, launcher, path: led, tools, wrappers, mirrors: mirrorsIn(led) }
+    return preloadLibrary(this.#components, init)
   }
 
   /** Build tools record what they find in PATH. Their wrappers start them with the user's own (call.c). */
   #buildToolsIn(path: string, preloaded: readonly string[]): Wrappers {
     const isPreloadable = (name: string) => isRunByTool(name, new Set(), { path, cwd: '/' })
-    const names = this.#hasLinks() ? ['cmake', ...COMPILE_RECORDERS, ...preloaded.filter(isPreloadable)] : []
+    const names = hasLinks() ? ['cmake', ...COMPILE_RECORDERS, ...preloaded.filter(isPreloadable)] : []
     return new Map(
       names.flatMap((name) => {
         const found = findProgram(name, path)
-        const tool = found && compilerAt(found, this.#ownFile())
+        const tool = found && compilerAt(found, this.#launcher?.file)
         return found && tool ? [[found, [tool]] as const] : []
       }),
     )
   }
 
-  /** Whether wrappers can be symlinks to each other. Windows copies each know only their own compiler. */
-  #hasLinks(): boolean {
-    return process.platform !== 'win32'
-  }
-
-  #ownFile(): string | undefined {
-    return this.#launcher?.file
-  }
-
   #open(): string {
     this.#root ??= compilersRoot(this.#stateDirectory)
     makeFolder(this.#root, 0o700)
-    const launcher = this.#ownFile()
+    const launcher = this.#launcher?.file
     if (launcher !== undefined) this.#files ??= new WrapperFiles(this.#components, { root: this.#root, launcher })
     return this.#root
   }
@@ -227,16 +200,13 @@ export class CompilersFolder {
   #merge(kind: TreeKind, trees: readonly WrapperTree[], shared: string): true {
     const root = dirname(trees[0]?.top ?? shared)
     const all = new Map(trees.toReversed().flatMap(({ wrappers }) => [...wrappers]))
-    const mayLink = kind === 'path' && this.#hasLinks() && dirname(shared) === root
+    const mayLink = kind === 'path' && hasLinks() && dirname(shared) === root
     const tools = mayLink ? toolsBeyond(all, readRecord(shared)) : undefined
     const top = tools ? this.#makeLinked(shared, tools) : this.#make(join(root, kind), all, mirroredAmong(all))
     this.#install(join(top, 'hgbuild'), [], [])
     if (top !== shared) utimesSync(top, 0, 0)
-    replaceTrees(
-      this.#components.random,
-      trees.map((tree) => tree.top),
-      top,
-    )
+    const replaced = trees.map((tree) => tree.top)
+    replaceTrees(this.#components.random, replaced, top)
     return true
   }
 
@@ -256,7 +226,8 @@ export class CompilersFolder {
     for (const real of new Set(mirrored.map((file) => dirname(file)))) {
       linkSurroundings({ top, mirror: join(top, nameBelow(real)), real })
     }
-    return this.#markAsUsed(top)
+    markAsUsed(this.#components.clock, top)
+    return top
   }
 
   /** Makes the tree for build tools in directories without compilers. Its record lists the shared wrappers too. */
@@ -273,12 +244,7 @@ export class CompilersFolder {
     // Nothing is looked for beside make or ninja.
     for (const real of [...programs.keys()].filter((file) => !COMMAND_STARTERS.includes(basename(file))).map(dirname))
       linkSurroundings({ top, mirror: join(top, nameBelow(real)), real })
-    return this.#markAsUsed(top)
-  }
-
-  #markAsUsed(top: string): string {
-    const now = this.#components.clock.wallTime() / 1000
-    utimesSync(top, now, now)
+    markAsUsed(this.#components.clock, top)
     return top
   }
 
@@ -294,11 +260,13 @@ export class CompilersFolder {
             .flatMap((folder) => siblingsIn(folder).map((name) => join(folder, name)))
             .filter((file) => /\.exe$/i.test(file))
         : [...wrapped.values()].flatMap(([compiler]) => this.#linkedCompiler(compiler) ?? [])
-    return new Map(files.filter((file) => compilerAt(file, this.#ownFile()) === file).map((file) => [file, [file]]))
+    return new Map(
+      files.filter((file) => compilerAt(file, this.#launcher?.file) === file).map((file) => [file, [file]]),
+    )
   }
 
   #linkedCompiler(compiler: string | undefined): string | undefined {
-    const real = compiler === undefined || !this.#hasLinks() ? undefined : ifThere(() => realpathSync.native(compiler))
+    const real = compiler === undefined || !hasLinks() ? undefined : ifThere(() => realpathSync.native(compiler))
     return real !== undefined && isWrappedName(real) ? real : undefined
   }
 
@@ -313,11 +281,8 @@ export class CompilersFolder {
     const kinds = new Map(
       [...targets].map(([name, target]) => [name, `${dirname(target)} ${stampOf(wrappers.get(target) ?? [])}`]),
     )
-    const namesOf = new Map<string | undefined, string[]>()
-    for (const [name, compilers] of wrappers) {
-      const kind = kinds.get(name)
-      namesOf.set(kind, [...(namesOf.get(kind) ?? []), ...compilers.slice(0, 1)])
-    }
+    const byKind = Map.groupBy(wrappers, ([name]) => kinds.get(name))
+    const namesOf = (name: string) => byKind.get(kinds.get(name))?.flatMap(([, all]) => all.slice(0, 1)) ?? []
     for (const below of new Set([...wrappers.keys()].map((name) => dirname(name)))) makeOwnFolder(folder, below)
     for (const [name, compilers] of wrappers) {
       const file = join(folder, name)
@@ -325,7 +290,7 @@ export class CompilersFolder {
       // Create this link first: the launcher reads it as soon as it runs. On Windows, symlinks need privileges.
       const link = join(dirname(file), realName(basename(file)))
       if (process.platform !== 'win32' && compilers[0] !== undefined) this.#link(link, compilers[0])
-      if (target === name) this.#install(file, compilers, namesOf.get(kinds.get(name)) ?? [])
+      if (target === name) this.#install(file, compilers, namesOf(name))
       else this.#link(file, join(folder, target))
     }
     if (process.platform !== 'win32') return
@@ -349,17 +314,13 @@ export class CompilersFolder {
 
   #link(file: string, target: string): void {
     if (ifThere(() => readlinkSync(file)) === target) return
-    const temporary = join(dirname(file), `.${this.#components.random.hex(6)}`)
-    symlinkSync(target, temporary)
-    renameSync(temporary, file)
+    replaceWith(this.#components.random, file, (temporary) => symlinkSync(target, temporary))
   }
 
   #write(file: string, contents: string): void {
     const there = ifThere(() => (lstatSync(file).isFile() ? readFileSync(file, 'utf8') : undefined))
     if (there === contents) return
-    const temporary = join(dirname(file), `.${this.#components.random.hex(6)}`)
-    writeFileSync(temporary, contents, { mode: 0o600 })
-    renameSync(temporary, file)
+    replaceWith(this.#components.random, file, (temporary) => writeFileSync(temporary, contents, { mode: 0o600 }))
   }
 }
 
@@ -372,6 +333,11 @@ export function mirrorsIn(led: string): ReadonlyMap<string, string> {
       return isBelow(mirror, top, sep) && isAbsolute(entry) ? [[entry, mirror] as const] : []
     }),
   )
+}
+
+/** Whether wrappers can be symlinks to each other. Windows copies each know only their own compiler. */
+function hasLinks(): boolean {
+  return process.platform !== 'win32'
 }
 
 /** The programs whose wrappers are in the mirror of their own directory. */

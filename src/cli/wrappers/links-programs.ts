@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '../../base/files/temporary-folder.ts'
 import { isCxxDriver } from '../../toolchain/compiler-names.ts'
@@ -9,16 +9,12 @@ const HELLO = '#include <stdio.h>\nint main(void) { return puts("hello") < 0; }\
 
 /** Whether this compiler command can compile and link a small test program. False if the compiler is missing. */
 export function linksPrograms([compiler = '', ...args]: readonly string[], env: NodeJS.ProcessEnv): boolean {
-  const folder = mkdtempSync(join(temporaryFolder('.'), 'hybridgrid-target-'))
-  try {
-    const source = join(folder, isCxxDriver(compiler) ? 'hello.cc' : 'hello.c')
-    writeFileSync(source, HELLO)
-    const { status } = spawnSync(compiler, [...args, source, '-o', join(folder, 'hello')], {
-      env: { ...env, HG_LAUNCHER_ACTIVE: '1' }, // If the compiler is one of our wrappers, bypass the mesh.
-      stdio: 'ignore',
-    })
-    return status === 0
-  } finally {
-    rmSync(folder, { recursive: true, force: true })
-  }
+  using folder = mkdtempDisposableSync(join(temporaryFolder('.'), 'hybridgrid-target-'))
+  const source = join(folder.path, isCxxDriver(compiler) ? 'hello.cc' : 'hello.c')
+  writeFileSync(source, HELLO)
+  const { status } = spawnSync(compiler, [...args, source, '-o', join(folder.path, 'hello')], {
+    env: { ...env, HG_LAUNCHER_ACTIVE: '1' }, // If the compiler is one of our wrappers, bypass the mesh.
+    stdio: 'ignore',
+  })
+  return status === 0
 }

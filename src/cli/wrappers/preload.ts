@@ -1,21 +1,14 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, realpathSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import type { Clock } from '../../base/clock.ts'
 import { sha256 } from '../../base/data/digest.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { inodeOf } from '../../base/files/inodes.ts'
 import { makeFolder } from '../../base/files/make-folder.ts'
 import { LOADER_FILE, TABLE_MARK, TABLE_MAX_BYTES } from '../../base/launcher/launcher-constants.ts'
-import type { Random } from '../../base/random.ts'
 import { BUILD_TOOL_NAMES, foldersOf, preloadableTools, SHELL, shellLoader } from './build-tools.ts'
 import { isShellSafe } from './compilers-root.ts'
-import { stampOf } from './wrapper-files.ts'
-
-export interface PreloadComponents {
-  readonly clock: Clock
-  readonly random: Random
-}
+import { markAsUsed, replaceWith, stampOf, type WrapperComponents } from './wrapper-files.ts'
 
 export interface Preload {
   /** For LD_PRELOAD. */
@@ -46,7 +39,7 @@ export interface PreloadInit {
  * configured build tree. Undefined if this system cannot load it.
  */
 export function preloadLibrary(
-  { clock, random }: PreloadComponents,
+  { clock, random }: WrapperComponents,
   { root, library, launcher, path, tools, wrappers, mirrors }: PreloadInit,
 ): Preload | undefined {
   const commandRunner = join(dirname(launcher), 'run-command')
@@ -70,24 +63,19 @@ export function preloadLibrary(
       ['=tools', `|${BUILD_TOOL_NAMES}|`],
       ['=loader', loaderRecord],
     ])
-    const copy = copyWith(
-      library,
-      `${file}\0${toolRule}${listed(preloadable.map((tool) => [tool, identityOf(tool)]))}${compilers}\0`,
-    )
+    const identities = listed(preloadable.map((tool) => [tool, identityOf(tool)]))
+    const copy = copyWith(library, `${file}\0${toolRule}${identities}${compilers}\0`)
     if (copy === undefined || preloadable.length === 0) return undefined
     makeFolder(folder, 0o700)
-    const write = (target: string, contents: Buffer | string) => {
-      const temporary = join(folder, `.${random.hex(6)}`)
-      writeFileSync(temporary, contents, { mode: 0o700 }) // `is_loadable` asks whether the library is executable.
-      renameSync(temporary, target)
-    }
+    // `is_loadable` asks whether the library is executable.
+    const write = (target: string, contents: Buffer | string) =>
+      replaceWith(random, target, (temporary) => writeFileSync(temporary, contents, { mode: 0o700 }))
     write(file, copy)
     if (!isLoaded(file)) return undefined
     write(join(folder, LOADER_FILE), loaderRecord)
     write(toolsFile, preloadable.join('\0'))
   }
-  const now = clock.wallTime() / 1000
-  utimesSync(folder, now, now) // Marks it as in use for `WrapperFiles.sweep`.
+  markAsUsed(clock, folder)
   return { library: file, tools: new Set(readFileSync(toolsFile, 'utf8').split('\0')) }
 }
 

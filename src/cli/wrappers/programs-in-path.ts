@@ -1,4 +1,4 @@
-import { accessSync, constants, statSync } from 'node:fs'
+import { accessSync, constants, existsSync, statSync } from 'node:fs'
 import { delimiter, join, resolve, sep } from 'node:path'
 import { namesIn } from '../../base/files/names-in.ts'
 import { pathWithoutMirrors } from '../../base/launcher/path-mirrors.ts'
@@ -6,6 +6,7 @@ import { isBelow } from '../../base/paths/is-below.ts'
 import { programName } from '../../base/programs/program-name.ts'
 import { TOOL_PROGRAMS } from '../../base/programs/tool-programs.ts'
 import { currentFolder } from '../current-folder.ts'
+import { launcherFile, preloadFile } from '../package-folder.ts'
 import { isWrappedName } from './compiler-commands.ts'
 
 /** Maps each compiler name in `path` to all programs of that name, in PATH order. */
@@ -39,6 +40,13 @@ export function findProgram(name: string, path: string): string | undefined {
   return folders.map((folder) => resolve(folder, file)).find(isProgram)
 }
 
+export type Place = { readonly path: string; readonly cwd: string }
+
+/** The file that a command's first word names. */
+export function locateProgram(program: string, { path, cwd }: Place): string | undefined {
+  return program.includes('/') ? resolve(cwd, program) : findProgram(program, path)
+}
+
 /** `path` without the entries that are inside `except`. The directories that they mirror remain in it. */
 export function pathWithout(path: string, except: string): string {
   const context = { platform: process.platform, cwd: currentFolder() }
@@ -56,4 +64,18 @@ export function isProgram(file: string): boolean {
   } catch {
     return false
   }
+}
+
+/** The program that builds run instead of the compiler. */
+export interface LauncherProgram {
+  readonly file: string
+  /** The library that redirects build tools to the launcher, if available. */
+  readonly preload?: string
+}
+
+/** Undefined if the launcher has not been built. */
+export function launcherProgram(): LauncherProgram | undefined {
+  return isProgram(launcherFile)
+    ? { file: launcherFile, ...(existsSync(preloadFile) && { preload: preloadFile }) }
+    : undefined
 }

@@ -26,7 +26,7 @@ import { stampFile } from '../../toolchain/toolchain-files.ts'
 import { isCompilerName, isWrappedName } from './compiler-commands.ts'
 import { isProgram } from './programs-in-path.ts'
 
-export interface WrapperFilesComponents {
+export interface WrapperComponents {
   readonly clock: Clock
   readonly random: Random
 }
@@ -64,7 +64,7 @@ export class WrapperFiles {
   /** Caches the program for each wrapped compiler during one build; many wrappers share few programs. */
   readonly #files = new Map<string, string>()
 
-  constructor({ clock, random }: WrapperFilesComponents, { root, launcher }: WrapperFilesInit) {
+  constructor({ clock, random }: WrapperComponents, { root, launcher }: WrapperFilesInit) {
     this.#clock = clock
     this.#random = random
     this.#root = root
@@ -98,14 +98,12 @@ export class WrapperFiles {
   }
 
   #find(wrappedCompiler: WrappedCompiler): string {
-    const stamp = sha256(
-      `${stampOf([this.#launcher, ...wrappedCompiler.compilers])} ${wrappedCompiler.names.join('\0')}`,
-    )
+    const { compilers, names } = wrappedCompiler
+    const stamp = sha256(`${stampOf([this.#launcher, ...compilers])} ${names.join('\0')}`)
     const folder = join(this.#root, `${PREFIX}${stamp.slice(0, STAMP_DIGITS)}`)
     const file = join(folder, NAME)
     if (!existsSync(file)) this.#make(file, wrappedCompiler)
-    const now = this.#clock.wallTime() / 1000
-    utimesSync(folder, now, now) // Marks it as in use for `sweep`.
+    markAsUsed(this.#clock, folder)
     return file
   }
 
@@ -121,6 +119,19 @@ export class WrapperFiles {
     setTime(temporary, compilers)
     renameSync(temporary, file)
   }
+}
+
+/** Keeps a directory from being removed as unused. */
+export function markAsUsed(clock: Clock, folder: string): void {
+  const now = clock.wallTime() / 1000
+  utimesSync(folder, now, now)
+}
+
+/** Replaces a file atomically with the one that `make` creates under a temporary name. */
+export function replaceWith(random: Random, file: string, make: (temporary: string) => void): void {
+  const temporary = join(dirname(file), `.${random.hex(6)}`)
+  make(temporary)
+  renameSync(temporary, file)
 }
 
 /** Windows cannot overwrite a running program, but it can be renamed and deleted after it has exited. */

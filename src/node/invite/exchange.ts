@@ -10,8 +10,7 @@ import type { Logger } from '../../base/log.ts'
 import { isName } from '../../protocols/announced-text.ts'
 import type { SharedKey } from '../settings/key-location.ts'
 import { isHexKey } from '../settings/mesh-key.ts'
-import type { AttemptLimit } from './attempt-limit.ts'
-import { INVITATION_VALID_MS, type Invitations } from './invitations.ts'
+import { type AttemptLimit, INVITATION_VALID_MS, type Invitations } from './invitations.ts'
 import { isKeyOffer, type KeyOffer, type TrustedNetwork } from './trusted-network.ts'
 
 /** How an attempt to get a key ended. `wrong` and `limited` are not authenticated. */

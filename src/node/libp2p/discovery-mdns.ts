@@ -5,22 +5,16 @@ import type { Clock } from '../../base/clock.ts'
 import { lruCache } from '../../base/collections/lru-cache.ts'
 import { messageOf } from '../../base/errors.ts'
 import { PEERS_MAX, UNREACHED_RETENTION_MS } from '../../base/limits/limits.ts'
-import type { Logger } from '../../base/log.ts'
 import type { Random } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import type { Advertisement, MdnsMessage } from './mdns-message.ts'
+import type { MdnsMessage } from './mdns-message.ts'
 import type { Link, MdnsSockets, MdnsSocketsComponents, MdnsSocketsInit, Sender } from './mdns-sockets.ts'
 
-export interface MdnsDiscoveryComponents {
+export interface MdnsDiscoveryComponents extends Omit<MdnsSocketsComponents, 'queryDue'> {
   readonly clock: Clock
   readonly random: Random
-  readonly log: Logger
   /** The connected peers. */
   readonly connected: () => Pick<ReadonlySet<PeerId>, 'has' | 'size'>
-  /** This node's current advertisement. */
-  readonly advertise: () => Advertisement
-  /** Called for each message from another node, including nodes of other meshes. */
-  readonly onMessage: (message: MdnsMessage, from: Sender) => void
   readonly openSockets: (components: MdnsSocketsComponents, init: MdnsSocketsInit) => Promise<MdnsSockets>
 }
 
@@ -66,7 +60,7 @@ export class MdnsDiscovery {
     return this.#awaitsEcho
   }
 
-  /** Sends a query now. */
+  /** Sends a query now, which also carries this node's current advertisement. */
   ask(): void {
     this.#awaitsEcho = true
     this.#sockets?.ask()

@@ -1,5 +1,5 @@
 import { errnoOf } from '../../base/errors.ts'
-import { wslNetworkingMode } from '../machine/wsl.ts'
+import { wslNetworkingMode } from '../machine/firewall.ts'
 import { mdnsInterfaces } from './mdns-interfaces.ts'
 import type { OutgoingPacket } from './mdns-message.ts'
 import { MdnsSender } from './mdns-sender.ts'

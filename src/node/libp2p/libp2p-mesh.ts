@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import type { NetworkInterfaceInfo } from 'node:os'
+import type { Identify } from '@libp2p/identify'
 import type { Connection, PeerId as Libp2pPeerId, Stream } from '@libp2p/interface'
 import { peerIdFromString } from '@libp2p/peer-id'
-import { createLibp2p } from 'libp2p'
+import type { Multiaddr } from '@multiformats/multiaddr'
+import { createLibp2p, type Libp2p } from 'libp2p'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
 import type { Clock } from '../../base/clock.ts'
 import { memoizeFor } from '../../base/collections/memoize.ts'
@@ -78,16 +80,14 @@ export async function createLibp2pMesh(components: Libp2pMeshComponents, init: L
     )
   }
   const privateKey = await loadIdentity(components, init.keyFile)
-  const node = await createNode({ ...init, privateKey, version: init.about.version })
+  const node = await createLibp2p(libp2pOptions({ ...init, privateKey, version: init.about.version }))
   return new Libp2pMesh({ ...components, node, signatures: peerSignatures(privateKey) }, init, staticPeers)
 }
 
-function createNode(settings: Libp2pSettings) {
-  return createLibp2p(libp2pOptions(settings))
-}
+type Libp2pNode = Libp2p<{ readonly identify: Identify; readonly listening: { addresses(): Multiaddr[] } }>
 
 interface Libp2pParts extends Libp2pMeshComponents {
-  readonly node: Awaited<ReturnType<typeof createNode>>
+  readonly node: Libp2pNode
   readonly signatures: Signatures
 }
 
@@ -102,7 +102,7 @@ export class Libp2pMesh implements Mesh, PeerAddressing {
   readonly #components: Libp2pMeshComponents
   readonly #init: Libp2pMeshInit
   readonly #staticPeers: readonly string[]
-  readonly #node: Awaited<ReturnType<typeof createNode>>
+  readonly #node: Libp2pNode
   readonly #unreached: UnreachedPeers
   readonly #roundTrips: RoundTrips
   /** This node's addresses and subnets. Memoized, because every mDNS message is checked against them. */
@@ -110,6 +110,8 @@ export class Libp2pMesh implements Mesh, PeerAddressing {
   readonly #neighbourhood: Neighbourhood | undefined
   readonly #silentDiscovery: SilentDiscovery | undefined
   readonly #cloned = Promise.withResolvers<void>()
+  /** Resolves once another machine is proven to have this node's identity. */
+  readonly cloned = this.#cloned.promise
   /** Peers with a live connection: at most CONNECTIONS_MAX. */
   readonly #peers = new Map<PeerId, Libp2pPeerId>()
   /** The connected peers that run on this machine. */
@@ -190,7 +192,7 @@ export class Libp2pMesh implements Mesh, PeerAddressing {
       throw asMeshStartError(error, host, port) ?? error
     }
     for (const address of this.#staticPeers) this.dialer.addStatic(address)
-    await this.#neighbourhood?.start()
+    await this.#neighbourhood?.discovery.start()
     void this.refresh()
     const state = await this.discoveryState()
     if (state.kind !== 'silent') return
@@ -239,7 +241,7 @@ export class Libp2pMesh implements Mesh, PeerAddressing {
 
   /** Tells nearby nodes that this node's invitations have changed. */
   announce(): void {
-    this.#neighbourhood?.ask()
+    this.#neighbourhood?.discovery.ask()
   }
 
   /** Runs discovery now and resolves with `unreached`, plus any local firewall problem, once the dials have ended. */
@@ -250,17 +252,12 @@ export class Libp2pMesh implements Mesh, PeerAddressing {
     const port = this.port()
     const isOpen = hasInbound || (await askReach({ ...this.#components, mesh: this }, this.connected(), port))
     const local = { ...this.#init.about, port }
-    const state = this.#neighbourhood?.isDeaf ? await this.discoveryState() : undefined
+    const state = this.#neighbourhood?.discovery.isDeaf ? await this.discoveryState() : undefined
     return [
       ...(isOpen === false ? [explainClosed(local)] : []),
       ...(state === undefined ? [] : explainBlockedMdns(local, state)),
       ...this.unreached(),
     ]
-  }
-
-  /** Resolves once another machine is proven to have this node's identity. */
-  get cloned(): Promise<void> {
-    return this.#cloned.promise
   }
 
   /** Whether automatic discovery works. */

@@ -37,7 +37,7 @@ class Libp2pSession implements MeshSession {
       stream.remoteWriteStatus === 'closed' && (stream.status === 'open' || stream.status === 'closing')
     this.#ended = this.#peerClosed && stream.readableEnded
     if (stream.status !== 'open' && stream.status !== 'closing') this.#lose(new Error(`the stream is ${stream.status}`))
-    stream.addEventListener('remoteCloseWrite', () => this.#onPeerClosed())
+    stream.addEventListener('remoteCloseWrite', () => (this.#peerClosed = true))
     stream.addEventListener('end', () => this.#onEnd())
     stream.addEventListener('close', (event) => this.#onClose(event))
     stream.addEventListener('message', (event) => this.#onMessage(event))
@@ -89,10 +89,6 @@ class Libp2pSession implements MeshSession {
   abort(reason: Error): void {
     this.#lose(reason)
     this.#stream.abort(reason)
-  }
-
-  #onPeerClosed(): void {
-    this.#peerClosed = true
   }
 
   #onEnd(): void {

@@ -38,6 +38,7 @@ export interface MdnsSocketsComponents {
   readonly log: Logger
   /** This node's current advertisement. */
   readonly advertise: () => Advertisement
+  /** Called for each message from another node, including nodes of other meshes. */
   readonly onMessage: (message: MdnsMessage, from: Sender) => void
   /** Called every `intervalMs`. */
   readonly queryDue: () => void

@@ -1,31 +1,21 @@
 import { isIPv6 } from 'node:net'
 import { pause } from '../../base/async/repeat.ts'
 import { RunningTasks } from '../../base/async/running-tasks.ts'
-import type { Clock } from '../../base/clock.ts'
 import { ANSWERS_MS } from '../../base/limits/discovery-limits.ts'
 import { ADDRESSES_PER_PEER_MAX, LOOK_FOR_PEERS_MS } from '../../base/limits/limits.ts'
-import type { Logger } from '../../base/log.ts'
-import type { Random } from '../../base/random.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import type { InviterAddress } from '../invite/trusted-network.ts'
 import { hostOf, ownNetworks } from './discovery-addresses.ts'
 import type { Dialer } from './discovery-dialer.ts'
-import { MdnsDiscovery } from './discovery-mdns.ts'
+import { MdnsDiscovery, type MdnsDiscoveryComponents } from './discovery-mdns.ts'
 import type { Advertisement, MdnsMessage } from './mdns-message.ts'
 import { openMdnsSockets, type Sender } from './mdns-sockets.ts'
 import { candidateOf } from './unreached-explanations.ts'
 import type { UnreachedPeers } from './unreached-peers.ts'
 
-export interface NeighbourhoodComponents {
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Logger
+export interface NeighbourhoodComponents extends Omit<MdnsDiscoveryComponents, 'onMessage' | 'openSockets'> {
   readonly dialer: Pick<Dialer, 'found'>
   readonly unreached: UnreachedPeers
-  /** The connected peers. */
-  readonly connected: () => Pick<ReadonlySet<PeerId>, 'has' | 'size'>
-  /** This node's current advertisement. */
-  readonly advertise: () => Advertisement
   /** Selects the addresses worth dialing from an untrusted list. */
   readonly dialable: (addresses: readonly string[]) => readonly string[]
   /** Dials an address and resolves with the id of the node there. */
@@ -38,9 +28,9 @@ export interface NeighbourhoodComponents {
 
 /** Passes peers discovered over mDNS to the dialer, and tracks those that cannot be reached. */
 export class Neighbourhood {
+  readonly discovery: MdnsDiscovery
   readonly #components: NeighbourhoodComponents
   readonly #serviceTag: string
-  readonly #discovery: MdnsDiscovery
   readonly #stopping = new AbortController()
   readonly #running = new RunningTasks()
   /** The addresses worth dialing, cached per advertisement. */
@@ -51,39 +41,25 @@ export class Neighbourhood {
     this.#components = components
     this.#serviceTag = serviceTag
     const onMessage = (message: MdnsMessage, from: Sender) => this.#onMessage(message, from)
-    this.#discovery = new MdnsDiscovery({ ...components, onMessage, openSockets: openMdnsSockets }, { serviceTag })
-  }
-
-  start(): Promise<void> {
-    return this.#discovery.start()
+    this.discovery = new MdnsDiscovery({ ...components, onMessage, openSockets: openMdnsSockets }, { serviceTag })
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort()
-    await this.#discovery.stop()
+    await this.discovery.stop()
     await this.#running.ended()
-  }
-
-  /** Sends a query, which also carries this node's current advertisement. */
-  ask(): void {
-    this.#discovery.ask()
   }
 
   /** Sends a query, and waits until every node that answers has been dialed. */
   async look(): Promise<void> {
     const { clock, unreached } = this.#components
     const askedAt = clock.now()
-    this.#discovery.ask()
+    this.discovery.ask()
     do await pause(clock, ANSWERS_MS, this.#stopping.signal)
     while (unreached.awaited(askedAt) && clock.now() - askedAt < LOOK_FOR_PEERS_MS && !this.#stopping.signal.aborted)
-    if (!this.#discovery.isDeaf) return
-    this.#discovery.ask() // One packet may be lost.
+    if (!this.discovery.isDeaf) return
+    this.discovery.ask() // One packet may be lost.
     await pause(clock, ANSWERS_MS, this.#stopping.signal)
-  }
-
-  /** Whether the query sent by `look` failed to loop back to this node. */
-  get isDeaf(): boolean {
-    return this.#discovery.isDeaf
   }
 
   #onMessage({ service, advertisement }: MdnsMessage, from: Sender): void {

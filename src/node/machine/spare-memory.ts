@@ -27,11 +27,6 @@ export interface SpareMemoryComponents {
   readonly forget: () => void
 }
 
-export interface SpareMemoryInit {
-  /** The heap is shrunk above this size, even while the node is busy. */
-  readonly heapMaxBytes: number
-}
-
 /** The heap limit for a machine with this much memory. */
 export function heapMaxBytes(memoryBytes: number): number {
   return Math.min(Math.max(HEAP_LEAST_MAX_BYTES, HEAP_MEMORY_SHARE * memoryBytes), HEAP_MOST_MAX_BYTES)
@@ -44,7 +39,7 @@ export function heapMaxBytes(memoryBytes: number): number {
  */
 export async function returnSpareMemory(
   { clock, heap, isBusy, forget }: SpareMemoryComponents,
-  { heapMaxBytes }: SpareMemoryInit,
+  { heapMaxBytes }: { readonly heapMaxBytes: number },
   stopping: AbortSignal,
 ): Promise<void> {
   let busyAt = clock.now()

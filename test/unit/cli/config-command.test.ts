@@ -26,17 +26,17 @@ function machine(t: TestContext, content?: string | Buffer) {
   const file = join(folder, 'config.toml')
   if (content !== undefined) writeFileSync(file, content)
   const place = { stateDirectory: folder, cwd: folder, env: {} }
-  let answers: ReturnType<typeof settingsAnswers> = new Map()
+  let answers = new Map<string, (args: unknown) => unknown>()
   const startNode = async (flags: CommandCall['flags']) => {
     const node = { settings: await nodeSettings(flags, place) }
     const update = (settings: typeof node.settings) => Object.assign(node, { settings })
-    answers = settingsAnswers({ ...place, flags, settings: () => node.settings, update })
+    answers = new Map(settingsAnswers({ ...place, flags, settings: () => node.settings }, update))
     return node
   }
   const config = async (line: string, env = {}) => {
     const printed: string[] = []
     const print = (text: string) => printed.push(text)
-    const ask = async (name: string) => answers.get(name)?.()
+    const ask = async (name: string) => answers.get(name)?.(undefined)
     const context = {
       ...place,
       env,

@@ -17,7 +17,7 @@ test('without its programs, hgbuild skips the value of each option and runs the 
     spawnSync(join(folder, 'bin/hgbuild'), [...options, '/bin/sh', '-c', 'exit 7'], {
       env: { HOME: folder, PATH: folder },
     }).status
-  const withValue = OPTIONS.flatMap(({ names, argument }) => (argument ? names : []))
+  const withValue = OPTIONS.flatMap(({ names, value }) => (value === undefined ? names : []))
   for (const option of withValue) assert.equal(run(option, 'value'), 7, option)
   assert.equal(run('--target=arm64'), 127, 'a local build would be for the wrong machine')
 })

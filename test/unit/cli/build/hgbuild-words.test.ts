@@ -8,7 +8,7 @@ import { systemRandom } from '../../../../src/base/random.ts'
 import type { AskAgent } from '../../../../src/cli/agent-client.ts'
 import { runHgbuild } from '../../../../src/cli/build/run-hgbuild.ts'
 import { CompilersFolder } from '../../../../src/cli/wrappers/compilers-folder.ts'
-import type { LauncherProgram } from '../../../../src/cli/wrappers/launcher-program.ts'
+import type { LauncherProgram } from '../../../../src/cli/wrappers/programs-in-path.ts'
 import type { BuildSummary } from '../../../../src/status/snapshot.ts'
 import { STATUS } from '../node-status.ts'
 

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ProgressLine } from '../../../../src/cli/build/progress-line.ts'
-import { progressText } from '../../../../src/cli/build/watched-build.ts'
+import { ProgressLine, progressText } from '../../../../src/cli/build/progress-line.ts'
 
 test('the progress line shows progress, machines and time left', () => {
   assert.equal(

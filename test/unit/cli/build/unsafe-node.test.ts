@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { unsafeNode } from '../../../../src/cli/build/unsafe-node.ts'
+import { unsafeNode } from '../../../../src/cli/build/node-for-build.ts'
 
 test('a build stays local if its only variable for the mesh key is misspelt', () => {
   const why = (env: Record<string, string>) => unsafeNode({ unsafe: null }, { env })

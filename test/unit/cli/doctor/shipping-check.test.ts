@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { AskAgent } from '../../../../src/cli/agent-client.ts'
-import { checkShipping } from '../../../../src/cli/doctor/shipping-check.ts'
+import { checkShipping } from '../../../../src/cli/doctor/peers-check.ts'
 
 test('hg doctor on a worker warns of a compiler that it has no room for', async () => {
   const failure = 'there is no room for it on the disk'

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { type TestContext, test } from 'node:test'
-import { copyProject, projectDirectory } from '../../../../src/cli/selftest/project-copy.ts'
+import { copyProject, projectDirectory } from '../../../../src/cli/selftest/time-project.ts'
 
 const NEVER = new AbortController().signal
 

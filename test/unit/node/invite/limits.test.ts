@@ -5,8 +5,10 @@ import {
   ATTEMPTS_MAX,
   ATTEMPTS_PER_HOST_MAX,
   AttemptLimit,
-} from '../../../../src/node/invite/attempt-limit.ts'
-import { INVITATION_KEPT_MS, INVITATION_VALID_MS, Invitations } from '../../../../src/node/invite/invitations.ts'
+  INVITATION_KEPT_MS,
+  INVITATION_VALID_MS,
+  Invitations,
+} from '../../../../src/node/invite/invitations.ts'
 import { SimRandom } from '../../../sim/random.ts'
 
 function manualClock() {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { mdnsAdvice, peerPortAdvice, portAdvice } from '../../../../src/node/machine/firewall.ts'
-import { isWsl2 } from '../../../../src/node/machine/wsl.ts'
+import { isWsl2, mdnsAdvice, peerPortAdvice, portAdvice } from '../../../../src/node/machine/firewall.ts'
 
 test('on macOS and Windows the advice names the Node that is running', () => {
   for (const firewall of ['macos', 'windows'] as const) {

@@ -7,8 +7,13 @@ import { encode } from 'cborg'
 import { systemClock } from '../../../../src/base/clock.ts'
 import { silentLog } from '../../../../src/base/log.ts'
 import { systemRandom } from '../../../../src/base/random.ts'
-import { FirstMeetings } from '../../../../src/node/rotation/first-meetings.ts'
-import { keyStore, type RotationComponents, receiveKey, rotateKey } from '../../../../src/node/rotation/key-rotation.ts'
+import {
+  FirstMeetings,
+  keyStore,
+  type RotationComponents,
+  receiveKey,
+  rotateKey,
+} from '../../../../src/node/rotation/key-rotation.ts'
 import { inProcessSessions } from '../../../../src/protocols/in-process-sessions.ts'
 import { MeshError, type MeshSession, type PeerId } from '../../../../src/protocols/mesh.ts'
 

@@ -1,7 +1,10 @@
+import { printable } from '../../base/data/printable.ts'
 import { isWorkerList, type WorkerStatus } from '../../status/snapshot.ts'
+import { isMismatchList } from '../../tools/cc/plans/scanner-checks.ts'
 import { askList } from '../agent-client.ts'
-import type { CheckContext, Diagnosis } from '../doctor/diagnosis.ts'
-import { listed } from '../terminal/wording.ts'
+import { type CheckContext, type Diagnosis, ok, warn } from '../doctor/diagnosis.ts'
+import { DOCTOR_ADVICE } from '../doctor/doctor-advice.ts'
+import { counted, listed } from '../terminal/wording.ts'
 import { compatibleHints, probesAt, probesOf, withdrawalHint } from './compatible-hints.ts'
 
 /** Reports on the peers that can help only with a compatible compiler. */
@@ -21,8 +24,8 @@ export async function checkCompatible({ ask, settings }: CheckContext): Promise<
   const hints = compatibleHints({ self, peers, probes, clang: listing.clang, isOptedIn })
   const names = listed(qualified.map(({ name }) => name))
   return [
-    ...(qualified.length === 0 ? [] : [{ verdict: 'ok', found: `${names} qualified for \`--compatible\`` } as const]),
-    ...hints.map(({ problem, hint }): Diagnosis => ({ verdict: 'warn', found: problem, todo: hint })),
+    ...(qualified.length === 0 ? [] : [ok(`${names} qualified for \`--compatible\``)]),
+    ...hints.map(({ problem, hint }): Diagnosis => warn(problem, hint)),
   ]
 }
 
@@ -31,4 +34,18 @@ function mayUseSameCompiler(peer: WorkerStatus, self: WorkerStatus): boolean {
   if (self.toolchains.length === 0 || (self.os === 'linux' && peer.os === self.os && peer.arch === self.arch))
     return true
   return peer.toolchains.some(({ id }) => self.toolchains.some((own) => own.id === id))
+}
+
+/** Reports the sources for which the compiler read a file that the include scanner had missed. */
+export async function checkScanner({ ask }: Pick<CheckContext, 'ask'>): Promise<readonly Diagnosis[]> {
+  const mismatches = await askList(ask, 'scanner-mismatches', isMismatchList)
+  const latest = mismatches.at(-1)
+  if (latest === undefined) return []
+  const more = mismatches.length === 1 ? '' : `, and files of ${counted(mismatches.length - 1, 'other source')}`
+  return [
+    warn(
+      `the include scanner missed ${printable(latest.file)} for ${printable(latest.source)}${more}`,
+      DOCTOR_ADVICE['report-scanner'],
+    ),
+  ]
 }
