@@ -22,14 +22,8 @@ export interface FileEntry extends Pick<NotedFile, 'path' | 'name' | 'state' | '
   described: RealFile | undefined
 }
 
-export interface Entry extends FileEntry, NotedFile {
+export interface Entry extends Mutable<FileEntry>, Omit<NotedFile, keyof FileEntry> {
   readonly folder: Folder
-  state: FileState
-  stat: FileStat | undefined
-  version: number
-  listedAt: number
-  route: FileRoute | undefined
-  described: RealFile | undefined
   /** The last pass in which the path was checked. */
   pass: number
   content: FileContent | undefined
@@ -135,4 +129,5 @@ export interface FileRoute {
   readonly file: RealFile
 }
 
+type Mutable<T> = { -readonly [Field in keyof T]: T[Field] }
 type Symlink = { readonly path: string; readonly target: string }

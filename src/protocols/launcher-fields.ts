@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { asBuffer } from '../base/data/bytes.ts'
+import { ByteReader } from '../base/data/byte-reader.ts'
 import { LauncherProtocolError } from './launcher-frames.ts'
 import type { Flat } from './schema.ts'
 
@@ -28,7 +28,7 @@ export interface Layout<T> {
 /** The type that a layout describes. */
 export type ValueOf<L> = L extends { read(fields: FieldReader): infer T } ? T : never
 
-export const U32 = single<number>((fields) => fields.take(4).readUInt32LE(), u32)
+export const U32 = single<number>((fields) => fields.u32(), u32)
 export const U64 = single(readU64, u64)
 export const STRING = single(readString, string)
 export const LIST = single(readList, list)
@@ -154,7 +154,7 @@ function readU64(fields: FieldReader): number {
 }
 
 function readString(fields: FieldReader): string {
-  const bytes = fields.take(U32.read(fields))
+  const bytes = fields.block()
   if (isUtf8(bytes)) return bytes.toString('utf8')
   fields.notUtf8 = true
   return ''
@@ -186,19 +186,9 @@ export function malformed(what: string): LauncherProtocolError {
 }
 
 /** Reads the fields of one frame in order. Throws `LauncherProtocolError` if one is missing. */
-export class FieldReader {
-  readonly #bytes: Buffer
-  #at = 0
+export class FieldReader extends ByteReader {
   /** Set when a string is not valid UTF-8. Such strings read as empty. */
   notUtf8 = false
-
-  constructor(frame: Uint8Array) {
-    this.#bytes = asBuffer(frame)
-  }
-
-  u8(): number {
-    return this.take(1).readUInt8()
-  }
 
   /** Reads one byte and looks it up in `meanings`. */
   oneOf<T>(meanings: ReadonlyMap<number, T>): T {
@@ -207,13 +197,7 @@ export class FieldReader {
     return meaning
   }
 
-  get bytesLeft(): number {
-    return this.#bytes.length - this.#at
-  }
-
-  take(count: number): Buffer {
-    if (count > this.bytesLeft) throw malformed('a frame ends too early')
-    this.#at += count
-    return this.#bytes.subarray(this.#at - count, this.#at)
+  protected override tooShort(): Error {
+    return malformed('a frame ends too early')
   }
 }

@@ -59,9 +59,7 @@ export function decodeDetails(
   const files = details.files.flatMap((each): TreeFile | [] => {
     if (isWholeFile(each)) return each
     const file = recorded[typeof each === 'number' ? each : each.at]
-    return file === undefined
-      ? []
-      : { ...file, path: typeof each === 'number' ? file.path : each.path, mtimeSeconds: 0 }
+    return file ? { ...file, path: typeof each === 'number' ? file.path : each.path, mtimeSeconds: 0 } : []
   })
   const { answer, facts, links, folders } = details
   return { answer, facts: { ...facts, tree: { files, links, folders } } }

@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib'
+import { ByteReader } from '../base/data/byte-reader.ts'
 import { asBuffer } from '../base/data/bytes.ts'
 import type { Sha256Hex } from '../base/data/digest.ts'
 import { list, type Shape, text } from '../base/data/shape.ts'
@@ -64,9 +65,9 @@ export function versionsIn(name: Sha256Hex, record: Uint8Array = new Uint8Array(
 
 /** Throws if the body is malformed. */
 export function pathsOf({ body }: RecordVersion): Buffer {
-  let at = 0
-  for (let block = 0; block < PATHS_BLOCK; block += 1) at += 4 + body.readUInt32LE(at)
-  return body.subarray(at + 4, at + 4 + body.readUInt32LE(at))
+  const reader = new ByteReader(body)
+  for (let block = 0; block < PATHS_BLOCK; block += 1) reader.block()
+  return reader.block()
 }
 
 export function detailsOf({ details }: RecordVersion): string {

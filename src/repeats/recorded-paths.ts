@@ -1,5 +1,7 @@
 import assert from 'node:assert'
 import { hash } from 'node:crypto'
+import type { TreeFile } from '../action/input-tree.ts'
+import { ByteReader } from '../base/data/byte-reader.ts'
 import { SHA256_BYTES, type Sha256Hex, sha256 } from '../base/data/digest.ts'
 import { lowerHalf, upperHalf } from '../base/files/inodes.ts'
 import { isLargeSettled, isSettled } from '../base/files/settled.ts'
@@ -37,11 +39,7 @@ import type { RecordWriter } from './record-writer.ts'
 export type PathsObstacle = 'unsettled' | 'unprovable'
 
 /** A file that a record knows by its digest. */
-export interface RecordedFile {
-  readonly path: string
-  readonly digest: Sha256Hex
-  readonly bytes: number
-}
+type RecordedFile = Pick<TreeFile, 'path' | 'digest' | 'bytes'>
 
 /** Why a launcher could not check these paths, if so. `began` is a wall time from before they were read. */
 export function pathsObstacle(dependencies: Dependencies, began: number): PathsObstacle | undefined {
@@ -167,35 +165,25 @@ function writeStamp(writer: RecordWriter, { link = '', dev, ino, size, mtimeMs, 
 export const STAMP_BYTES = 1 + 5 * 8
 const SIZE_OFFSET = 1 + 2 * 8
 
-/** The files that these checks know by their digests. Throws if the checks are malformed. */
+/** The files that these checks know by their digests. Throws a `RangeError` if the checks are malformed. */
 export function recordedFiles(checks: Buffer): readonly RecordedFile[] {
-  let at = 0
-  const skip = (count: number) => {
-    at += count
-    return at - count
-  }
-  const text = () => {
-    const end = checks.indexOf(0, at)
-    if (end < 0) throw new RangeError('a text has no end')
-    return checks.toString('utf8', skip(end + 1 - at), end)
-  }
+  const reader = new ByteReader(checks)
   const files: RecordedFile[] = []
   let folder = '/'
-  while (at < checks.length) {
-    const check = checks.readUInt8(skip(1))
-    const name = text()
-    if (check === PATH_CHECKS.allInPath) skip(checks.readUInt32LE(skip(4)))
-    if (check === PATH_CHECKS.type) skip(1)
-    if (check === PATH_CHECKS.realPath || check === PATH_CHECKS.noName) text()
-    if (check === PATH_CHECKS.noName) text()
+  while (reader.bytesLeft > 0) {
+    const [check, name] = [reader.u8(), reader.text()]
+    if (check === PATH_CHECKS.allInPath) reader.block()
+    if (check === PATH_CHECKS.type) reader.u8()
+    if (check === PATH_CHECKS.realPath || check === PATH_CHECKS.noName) reader.text()
+    if (check === PATH_CHECKS.noName) reader.text()
     if (check !== PATH_CHECKS.folder && check !== PATH_CHECKS.file) continue
-    text()
-    const bytes = checks.readDoubleLE(skip(STAMP_BYTES) + SIZE_OFFSET)
+    reader.text()
+    const bytes = reader.take(STAMP_BYTES).readDoubleLE(SIZE_OFFSET)
     if (check === PATH_CHECKS.folder) {
       folder = name.endsWith('/') ? name : `${name}/`
-      skip(checks.readUInt32LE(skip(4)))
-    } else if (checks.readUInt8(skip(1)) !== 0) {
-      const digest = checks.toString('hex', skip(SHA256_BYTES), at) as Sha256Hex
+      reader.block()
+    } else if (reader.u8() !== 0) {
+      const digest = reader.take(SHA256_BYTES).toString('hex') as Sha256Hex
       files.push({ path: name.startsWith('/') ? name : folder + name, digest, bytes })
     }
   }

@@ -1,23 +1,32 @@
 import { hash } from 'node:crypto'
+import { bytesOf } from '../base/data/content.ts'
 import type { Sha256Hex } from '../base/data/digest.ts'
+import { LAUNCHER_DATA_CHUNK_BYTES } from '../base/limits/limits.ts'
+import type { BlobStore } from '../cache/store/blob-store.ts'
 import type { Planned } from '../contract/tool.ts'
 import type { Call } from '../execution/calls/call.ts'
 import { sparedMs } from '../execution/planning/spared-time.ts'
+import { HASHED_BYTES, headDigestOf } from '../execution/privacy/file-parts.ts'
 import type { Dependencies } from '../inputs/dependencies.ts'
+import { encodeToLauncher } from '../protocols/launcher-codec.ts'
+import type { ToLauncher } from '../protocols/launcher-messages.ts'
 import type { CallEnvironments } from './call-environments.ts'
 import { type HitSummary, summarizedCall } from './hit-summary.ts'
+import type { LocalAnswer } from './local-answer.ts'
 import { type LocalAnswerComponents, localAnswer, type NotedPlan, SETTINGS_STATE, usedResults } from './local-answer.ts'
 import { optionSetOf } from './packs/option-set.ts'
 import type { PackExchange } from './packs/pack-exchange.ts'
 import { type WritePartComponents, writePart } from './packs/write-part.ts'
-import { recordCommands } from './record-commands.ts'
 import { encodeDetails } from './record-details.ts'
 import { newVersion, versionsIn, withVersion } from './record-format.ts'
+import type { RecordWriter } from './record-writer.ts'
 import { pathsObstacle, recordedDevices, writePaths } from './recorded-paths.ts'
 import { dependsOnTerminal, recordedStreams } from './recorded-streams.ts'
 
 export type WriteRecordComponents = LocalAnswerComponents &
   WritePartComponents & {
+    /** One buffer serves all records, because each new one of this size costs page faults. */
+    readonly writer: RecordWriter
     readonly environments: Pick<CallEnvironments, 'of'>
     readonly version: string
     readonly exchange: Pick<PackExchange, 'notePart'>
@@ -134,4 +143,48 @@ function summaryOfPlan(call: Call, { action, invocation, ahead, rememberedEnv }:
     step: step && { cwd: step.cwd, source: step.source, output: step.output, digest },
     pastCompile: invocation && { source, output, env: rememberedEnv?.(), compatible },
   }
+}
+
+interface RecordCommands extends Pick<HitSummary, 'outputs' | 'blobs'> {
+  readonly frames: readonly Uint8Array[]
+}
+
+/** Reading these with the record costs less than opening another file. */
+const SMALL_BYTES = 4_096
+
+/**
+ * Encodes an answer for a launcher. A file that the cache has only in another form, such as a dependency file with other
+ * paths, becomes part of the record, or a blob if it is large. Undefined if that cannot be stored.
+ */
+async function recordCommands(
+  store: Pick<BlobStore, 'checkable' | 'write'>,
+  { commands }: LocalAnswer,
+): Promise<RecordCommands | undefined> {
+  const messages: ToLauncher[] = []
+  const outputs: HitSummary['outputs'][number][] = []
+  const blobs: HitSummary['blobs'][number][] = []
+  for (const command of commands) {
+    if (command.type === 'print') {
+      messages.push(command)
+      continue
+    }
+    const { path, mode, content, digest } = command
+    const size = content.length
+    let from = size <= SMALL_BYTES ? undefined : (command.from ?? store.checkable(digest))
+    if (from === undefined && size > LAUNCHER_DATA_CHUNK_BYTES) {
+      from = (await store.write(digest, bytesOf(content))) ? store.checkable(digest) : undefined
+      if (from === undefined) return undefined
+    }
+    messages.push({ type: 'write', path, mode, size })
+    if (from === undefined) {
+      const bytes = bytesOf(content)
+      if (size > 0) messages.push({ type: 'data', bytes })
+      outputs.push({ name: path, bytes: size, head: size <= HASHED_BYTES ? digest : headDigestOf(bytes) })
+    } else {
+      messages.push({ type: 'copy', ...from })
+      outputs.push({ name: path, bytes: size, file: from.path })
+    }
+    blobs.push(digest)
+  }
+  return { frames: messages.map(encodeToLauncher), outputs, blobs }
 }

@@ -9,10 +9,7 @@ import { inodeOf } from './inodes.ts'
 export function fileView(pid?: number): string {
   if (process.platform !== 'linux') return ''
   const { dev, ino } = statSync(pid === undefined ? '/' : `/proc/${pid}/root/`, { bigint: true })
-  return `${mountNamespace(pid ?? 'self')} ${dev}:${inodeOf(ino)}`
-}
-
-function mountNamespace(process: number | 'self'): string {
   // A chroot may have no /proc, but its root directory still identifies it.
-  return ifThere(() => readlinkSync(`/proc/${process}/ns/mnt`)) ?? ''
+  const namespace = ifThere(() => readlinkSync(`/proc/${pid ?? 'self'}/ns/mnt`)) ?? ''
+  return `${namespace} ${dev}:${inodeOf(ino)}`
 }

@@ -13,10 +13,8 @@ import { ifThere } from './if-there.ts'
  * in agent-socket.c.
  */
 export function privateFolder(stateFolder: string | undefined): string {
-  const name = crc32(`${stateFolder ?? ''} ${fileView()}`)
-    .toString(16)
-    .padStart(8, '0')
-  return `/tmp/hybridgrid-${userId() ?? 0}/${name}`
+  const name = crc32(`${stateFolder ?? ''} ${fileView()}`).toString(16)
+  return `/tmp/hybridgrid-${userId() ?? 0}/${name.padStart(8, '0')}`
 }
 
 /** Creates the private directory. Returns false if it is not private, since anyone can take its name in /tmp. */

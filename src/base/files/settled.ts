@@ -1,4 +1,4 @@
-import type { ChangeTimes } from './sync-files.ts'
+import type { ChangeTimes, FileStat } from './sync-files.ts'
 
 /** The coarsest timestamp resolution in use (FAT); it also covers the 1 s of ext3 and HFS+. */
 export const TIMESTAMP_GRANULE_MS = 2_000
@@ -7,10 +7,7 @@ export const TIMESTAMP_GRANULE_MS = 2_000
  * Whether a file has settled, meaning that any change after `now` would alter its timestamps. Until then, equal
  * timestamps prove nothing, because two changes within one tick get the same timestamp.
  */
-export function isSettled(
-  { mtimeMs, ctimeMs }: { readonly mtimeMs: number; readonly ctimeMs: number },
-  now: number,
-): boolean {
+export function isSettled({ mtimeMs, ctimeMs }: ChangeTimes, now: number): boolean {
   return ctimeMs < now - TIMESTAMP_GRANULE_MS && Math.abs(mtimeMs - now) > TIMESTAMP_GRANULE_MS
 }
 
@@ -18,10 +15,7 @@ export function isSettled(
  * Like `isSettled`, with a shorter wait for large files that are costly to reread, such as a precompiled header that a
  * whole build needs. It applies only to file systems with sub-second timestamps, which tick at least every 10 ms.
  */
-export function isLargeSettled(
-  { size, ctimeMs }: { readonly size: number; readonly ctimeMs: number },
-  now: number,
-): boolean {
+export function isLargeSettled({ size, ctimeMs }: Pick<FileStat, 'size' | 'ctimeMs'>, now: number): boolean {
   return size >= LARGE_FILE_BYTES && ctimeMs % 1_000 !== 0 && isUnchangedSince({ ctimeMs }, now)
 }
 

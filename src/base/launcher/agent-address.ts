@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { disposable } from '../async/disposable.ts'
 import { sha256 } from '../data/digest.ts'
 import { SOCKET_NAME } from './launcher-constants.ts'
 
@@ -25,11 +26,8 @@ export function nearAgent<T>(
   if (platform === 'win32' || Buffer.byteLength(address) <= ADDRESS_MAX_BYTES) return open(address)
   const cwd = process.cwd()
   process.chdir(stateDirectory)
-  try {
-    return open(SOCKET_NAME)
-  } finally {
-    process.chdir(cwd)
-  }
+  using _restored = disposable(() => process.chdir(cwd))
+  return open(SOCKET_NAME)
 }
 
 /** The longest path that fits in `sun_path` everywhere, leaving room for the NUL: macOS has 104 bytes, Linux 108. */

@@ -55,23 +55,19 @@ export function folderCheck(path: string, stat: FileStat): string {
 }
 
 /** The checks for all that a plan has looked up in the path table. Undefined if one of them would rest on a stamp alone. */
-export function checksOf(writer: RecordWriter, paths: NotedPaths): readonly string[] | undefined {
+export function checksOf(paths: NotedPaths): readonly string[] | undefined {
   const checks: string[] = []
-  const add = (write: () => unknown) => {
-    writer.clear()
-    write()
-    checks.push(writer.binaryFrom(0))
-  }
+  const add = (write: (writer: RecordWriter) => unknown) => checks.push(encoded(write))
   const addFile = (file: NotedFile, name: string) => {
-    if (file.stat === undefined) add(() => writer.u8(PATH_CHECKS.type).text(name).u8(PATH_TYPES[file.state]))
-    else add(() => writeDigestedFile(writer, file))
+    if (file.stat === undefined) add((writer) => writer.u8(PATH_CHECKS.type).text(name).u8(PATH_TYPES[file.state]))
+    else add((writer) => writeDigestedFile(writer, file))
   }
   for (const [{ path, state }, { unlisted, known, others }] of groupByFolder(paths)) {
     const isThere = typeof state === 'object'
     if (others.some(({ stat, content, name }) => stat !== undefined && (!content || !isThere || name === '')))
       return undefined
     if (isThere) checks.push(folderCheck(path, state))
-    else if (state === 'absent') add(() => writer.u8(PATH_CHECKS.noFolder).text(path))
+    else if (state === 'absent') add((writer) => writer.u8(PATH_CHECKS.noFolder).text(path))
     if (isThere) for (const name of unlisted) checks.push(absentCheck(name))
     for (const file of known) checks.push(file.recorded)
     for (const file of others) addFile(file, isThere && file.name !== '' ? file.name : file.path)
@@ -106,20 +102,15 @@ function parse(check: string): Check | undefined {
   if (linkEnd < 0 || linkEnd > PATH_MAX_BYTES || stamp.length < STAMP_BYTES) return undefined
   const isPortable = stamp[0] === 0 && stamp.readDoubleLE(1) === NO_DEVICE
   const isUnique = isPortable && stamp.readBigUInt64LE(9) === 0n
-  const stamped = {
-    name,
-    isPortable,
-    link: rest.toString('utf8', 0, linkEnd),
-    inode: isUnique ? '' : stamp.toString('latin1', 1, 17),
-  }
+  const inode = isUnique ? '' : stamp.toString('latin1', 1, 17)
+  const stamped = { name, isPortable, link: rest.toString('utf8', 0, linkEnd), inode }
   if (bytes[0] === PATH_CHECKS.folder)
     return isPath && tail.equals(NO_NAMES) ? { ...stamped, kind: 'folder' } : undefined
   if (bytes[0] !== PATH_CHECKS.file || !isName || tail.length !== 1 + SHA256_BYTES || tail[0] !== 1) return undefined
   const [size, seconds] = [stamp.readDoubleLE(17), Math.floor(stamp.readDoubleLE(25) / 1000)]
   const digest = tail.toString('hex', 1) as Sha256Hex
-  return Number.isSafeInteger(size) && size >= 0
-    ? { ...stamped, kind: 'file', digest, bytes: size, seconds }
-    : undefined
+  if (!Number.isSafeInteger(size) || size < 0) return undefined
+  return { ...stamped, kind: 'file', digest, bytes: size, seconds }
 }
 
 const NO_NAMES = Buffer.alloc(4)

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { oncePerObject } from '../../base/collections/memoize.ts'
-import { asBuffer, unlessMalformed } from '../../base/data/bytes.ts'
+import { ByteReader } from '../../base/data/byte-reader.ts'
+import { unlessMalformed } from '../../base/data/bytes.ts'
 import { SHA256_BYTES, type Sha256Hex } from '../../base/data/digest.ts'
 import { parseJson } from '../../base/data/json.ts'
 import { added, count, countUpTo, fields, list, type Shaped, text } from '../../base/data/shape.ts'
@@ -10,7 +11,6 @@ import { isActionKey, isBlobDigest } from '../../cache/digest.ts'
 import { isPackName } from '../../cache/pack-entry.ts'
 import { RecordWriter } from '../record-writer.ts'
 import { type Check, parseCheck } from './checks.ts'
-import { malformed, PackReader } from './pack-reader.ts'
 
 // A pack has the parts of the sources of one option set. src/launcher/records/pack.c reads it.
 //
@@ -93,7 +93,9 @@ export class Pack {
 
   /** Undefined if the bytes are damaged or past a limit. The checks themselves are not parsed. */
   static decode(name: Sha256Hex, bytes: Uint8Array): Pack | undefined {
-    return bytes.length > PACK_MAX_BYTES ? undefined : unlessMalformed(() => new Pack(name).#read(asBuffer(bytes)))
+    return bytes.length > PACK_MAX_BYTES
+      ? undefined
+      : unlessMalformed(() => new Pack(name).#read(new ByteReader(bytes)))
   }
 
   /** About the size of its file. */
@@ -291,32 +293,31 @@ export class Pack {
   }
 
   /** Throws if the bytes are malformed. */
-  #read(bytes: Buffer): this {
-    const file = new PackReader(bytes)
+  #read(file: ByteReader): this {
     const [headBytes, crc] = [file.u32(), file.u32()]
-    const head = new PackReader(file.take(headBytes, (taken) => crc32(taken, crc32(this.name)) === crc))
+    const head = verified(file.take(headBytes), crc, crc32(this.name))
     const table = head.block().toString('latin1')
-    const [offsets, index] = [new PackReader(head.block()), new PackReader(head.block())]
+    const [offsets, index] = [new ByteReader(head.block()), new ByteReader(head.block())]
     const next = head.block().toString('hex', 0, NEXT_PACKS_MAX * SHA256_BYTES)
     for (const name of next.match(/.{64}/g) ?? []) this.addNext(name as Sha256Hex)
-    for (let start = offsets.u32(); !offsets.isAtEnd;) {
+    for (let start = offsets.u32(); offsets.bytesLeft > 0;) {
       const end = offsets.u32()
       if (end <= start || end > table.length || this.#append(table.slice(start, end)) >= CHECKS_MAX) throw malformed()
       start = end
     }
     if (index.bytesLeft > PACK_PARTS_MAX * RECORD_VERSIONS_MAX * INDEX_ENTRY_BYTES) throw malformed()
-    while (!index.isAtEnd) {
+    while (index.bytesLeft > 0) {
       const name = index.take(PART_NAME_BYTES).toString('hex')
       const [, length, partCrc] = [index.u32(), index.u32(), index.u32()]
-      const part = this.#readPart(name, new PackReader(file.take(length, (taken) => crc32(taken) === partCrc)))
+      const part = this.#readPart(name, verified(file.take(length), partCrc))
       if (this.versionsOf(name).length >= RECORD_VERSIONS_MAX) throw malformed()
       this.#set(name, [...this.versionsOf(name), part])
     }
     return this
   }
 
-  #readPart(name: string, reader: PackReader): Part {
-    const [state] = [STATE_NAMES.get(reader.take(1).readUInt8()), reader.u32()]
+  #readPart(name: string, reader: ByteReader): Part {
+    const [state] = [STATE_NAMES.get(reader.u8()), reader.u32()]
     const checks = new Uint16Array(new Uint8Array(reader.block()).buffer)
     const local = new Uint8Array(reader.block())
     const details = parseJson(reader.take(reader.bytesLeft - 1).toString())
@@ -337,3 +338,12 @@ const encodedPart = oncePerObject((part: Part): Encoded => {
   const bytes = Buffer.from(writer.block(() => writer.bytes(local)).text(JSON.stringify(details)).written)
   return { bytes, crc: crc32(bytes) }
 })
+
+function verified(bytes: Buffer, crc: number, seed = 0): ByteReader {
+  if (crc32(bytes, seed) !== crc) throw malformed()
+  return new ByteReader(bytes)
+}
+
+function malformed(): RangeError {
+  return new RangeError('the pack is malformed')
+}

@@ -70,11 +70,8 @@ export class PartSamples {
     // An edit since the launcher's check would explain the difference.
     const isUnchanged = ({ path, digest }: (typeof files)[number]) => {
       const entry = table.file(path)
-      return (
-        table.content(entry)?.digest === digest &&
-        entry.stat !== undefined &&
-        isSettled(entry.stat, call.began.wallTime)
-      )
+      if (table.content(entry)?.digest !== digest) return false
+      return entry.stat !== undefined && isSettled(entry.stat, call.began.wallTime)
     }
     const isProven = unnoted(() => [...listed, ...files].every(isUnchanged))
     pack.remove((each) => each.details.signer === signer)

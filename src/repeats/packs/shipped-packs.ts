@@ -18,7 +18,7 @@ export interface ShippedPacksComponents {
 }
 
 const FOLDERS_MAX = 4_096
-const NOTHING = new Uint8Array()
+const UNCHECKED = { state: 'unchecked', local: new Uint8Array() } as const
 
 /** Converts between this node's packs and those that travel. */
 export class ShippedPacks {
@@ -35,11 +35,9 @@ export class ShippedPacks {
     if (!shipped?.isPortable) return []
     const parts = shipped.parts()
     const pack = packs.open(name)
-    const imported = oldestFirst(parts)
-      .filter((part) => pack.find(part.name, idOf(part)) === undefined)
-      .map(
-        (part): Part => ({ ...part, state: 'unchecked', local: NOTHING, details: { ...known(part.details), signer } }),
-      )
+    const asImported = (part: Part): Part => ({ ...part, ...UNCHECKED, details: { ...known(part.details), signer } })
+    const isNew = (part: Part) => pack.find(part.name, idOf(part)) === undefined
+    const imported = oldestFirst(parts).filter(isNew).map(asImported)
     pack.addAll(imported, shipped)
     for (const next of shipped.next) pack.addNext(next)
     packs.save(pack, 'soon')
@@ -61,8 +59,7 @@ export class ShippedPacks {
     for (const next of pack.next) shipped.addNext(next)
     for (const { name: call, checks, details } of oldestFirst(pack.parts().filter(mayLeave))) {
       const own = portable(checks)
-      if (own !== undefined)
-        shipped.add({ name: call, state: 'unchecked', local: NOTHING, details: known(details) }, own)
+      if (own !== undefined) shipped.add({ name: call, ...UNCHECKED, details: known(details) }, own)
     }
     return shipped.count < SHIPPED_PARTS_MIN ? undefined : shipped.encode()
   }

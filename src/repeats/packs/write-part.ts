@@ -8,7 +8,6 @@ import type { RecordedInputs } from '../../execution/privacy/call-inputs.ts'
 import { Dependencies } from '../../inputs/dependencies.ts'
 import { inside } from '../../inputs/routes.ts'
 import { type LocalAnswer, SETTINGS_STATE } from '../local-answer.ts'
-import type { RecordWriter } from '../record-writer.ts'
 import { checksOf } from './checks.ts'
 import { type LocalSectionComponents, localSection, statesOfPart } from './local-section.ts'
 import type { OptionSet } from './option-set.ts'
@@ -20,8 +19,6 @@ export type WritePartComponents = LocalSectionComponents & {
   readonly blobs: Pick<BlobStore, 'checkable' | 'write'>
   readonly packs: Packs
   readonly sets: Pick<SetRecords, 'write'>
-  /** One buffer serves all records, because each new one of this size costs page faults. */
-  readonly writer: RecordWriter
 }
 
 export interface PlanOfPart extends Omit<PlanOfSet, 'states'> {
@@ -40,10 +37,10 @@ export function writePart(
   set: OptionSet,
   plan: PlanOfPart,
 ): Promise<'written' | 'miss'> | undefined {
-  const { records, packs, sets, nodeState, writer } = components
+  const { records, packs, sets, nodeState } = components
   const { call, dependencies, identity, answer, inputs, costMs } = plan
   const { key, description } = identity
-  const checks = isSeparable(components, set, plan) ? checksOf(writer, dependencies) : undefined
+  const checks = isSeparable(components, set, plan) ? checksOf(dependencies) : undefined
   if (checks === undefined) return undefined
   const [{ digest, bytes } = { digest: key, bytes: 0 }] = description.tree.files
   const source = { name: baseName(set.shared.source), digest: asBlobDigest(digest), bytes }
