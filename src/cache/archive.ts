@@ -134,7 +134,7 @@ async function exportArchive(
       const entry = signer && (await encodePackEntry(signer, meshKey, pack))
       if (entry !== undefined) await write(joinEntries([entry]))
     }
-    await write(joinEntries([new Uint8Array()]))
+    await write(Buffer.alloc(4)) // A length of 0.
     await write(checksum.copy().digest())
     if (counts.results === 0) kept = await usefulArchive(file, marked, signal)
     return kept === undefined

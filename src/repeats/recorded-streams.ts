@@ -1,5 +1,6 @@
 import type { Planned } from '../contract/tool.ts'
 import type { LauncherHello } from '../execution/calls/launcher-connection.ts'
+import type { Dependencies } from '../inputs/dependencies.ts'
 import { CALL_FLAGS } from '../protocols/launcher-messages.ts'
 import type { LocalAnswer, NotedPlan } from './local-answer.ts'
 
@@ -21,8 +22,10 @@ export function recordedStreams(
   return streamsOf(hello, dependencies, { stderrIsTerminal, stdoutIsTerminal: allCount, streamsAreSeparate })
 }
 
+type Flags = Parameters<typeof CALL_FLAGS.byteOf>[0]
+
 /** The same for given flags. An option set has none, because its hits print nothing. */
-export function streamsOf(hello: LauncherHello, { variables }: NotedPlan['dependencies'], flags = {}): Uint8Array {
+export function streamsOf(hello: LauncherHello, { variables }: Dependencies, flags: Flags = {}): Uint8Array {
   const counted = CALL_FLAGS.byteOf({ ...flags, jobserverIsClosed: variables.has('MAKEFLAGS') })
   return Uint8Array.of(counted, counted & CALL_FLAGS.byteOf(hello))
 }
