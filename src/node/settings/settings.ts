@@ -43,7 +43,7 @@ export function sourceOf(setting: Setting<unknown>, sources: Omit<SettingsSource
 export function settingNamed(key: string, source: string = key): NamedSetting {
   const found = NAMED_SETTINGS.find(([, setting]) => setting.key === key)
   if (found !== undefined) return found
-  const keys = NAMED_SETTINGS.map(([, setting]) => setting.key)
+  const keys = NAMED_SETTINGS.flatMap(([, setting]) => (setting.hidden ? [] : setting.key))
   const meant = nearest(key, keys)
   throw new SettingsError(
     'SETTING_UNKNOWN',

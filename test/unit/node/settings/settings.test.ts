@@ -133,6 +133,12 @@ suite('settings', () => {
     })
   })
 
+  test('the hint for an unknown key names only documented settings', () => {
+    const manual = readFileSync(new URL('../../../../docs/settings.md', import.meta.url), 'utf8')
+    const hint = `the settings are ${manual.match(/(?<=^### ).+/gm)?.join(', ')}`
+    for (const key of ['colour', 'fixed-loads']) assert.throws(() => settings({ file: `${key} = 1` }), { hint })
+  })
+
   test('a file that is not TOML is refused with its line', () => {
     assert.throws(() => settings({ file: 'slots = 4\nmdns = on' }), { message: /^config\.toml line 2: / })
   })
