@@ -43,7 +43,7 @@ export async function stopNode(context: Context): Promise<boolean> {
 }
 
 /** Stops the node and waits for it to exit. Returns its description for messages. */
-async function endNode(context: Context, pid: number, status: FrozenStatus | undefined): Promise<string> {
+export async function endNode(context: Context, pid: number, status: FrozenStatus | undefined): Promise<string> {
   const { ask, clock, terminal } = context
   const node = status === undefined ? 'the node that was starting' : `node ${status.name}`
   // A node that is still starting handles the signal once it has started.

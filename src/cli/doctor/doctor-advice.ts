@@ -6,6 +6,8 @@ export const DOCTOR_ADVICE = {
   'install-compiler': 'install one; without it this machine can compile neither its own builds nor those of peers',
   'start-node': 'start one with `hg node start`; `hgbuild` does so too',
   'silent-node': (stateDirectory: string) => `see \`hg node logs\`; the state directory is ${stateDirectory}`,
+  'restart-node': '`hg node restart`',
+  'start-again': '`hg node stop`, then `hg node start` (for a service, repeat your `hg service install` command)',
   'free-memory': 'close other programs or raise the container’s memory limit; the node then offers its slots again',
   'other-ports': 'choose other ports or stop the programs that use them; otherwise the node picks free ones',
   'mercurial-first': 'put that directory first in PATH, and type `hybridgrid` instead of hg',

@@ -1,8 +1,12 @@
+import { readlinkSync, realpathSync } from 'node:fs'
 import { added, fields, flag, list, number, type Shape, type Shaped, text } from '../../base/data/shape.ts'
 import { isOlder, minorRelease } from '../../base/data/versions.ts'
+import { ifThere, systemText } from '../../base/files/if-there.ts'
 import { type AskAgent, askList, isAnything, type NodeClient } from '../agent-client.ts'
+import { DOCTOR_ADVICE } from '../doctor/doctor-advice.ts'
 import { CommandError, EXIT } from '../exit-codes.ts'
-import { hasEnded } from './processes.ts'
+import { hasEnded, isOwnProcess } from './processes.ts'
+import { logFile } from './state-directory.ts'
 
 // A node keeps running across an upgrade. Spec: docs/protocols/launcher.md, "Nodes of another version".
 
@@ -33,15 +37,28 @@ export function isUsable(node: Pick<FrozenStatus, 'version'>, version: string): 
 
 /** Says that a node runs another version than this program, and what to do. Undefined if it does not. */
 export function otherVersionNotice(
-  node: Pick<FrozenStatus, 'name' | 'version'>,
+  node: Pick<FrozenStatus, 'name' | 'version' | 'pid' | 'home'>,
   { version, hasRestarted }: { readonly version: string; readonly hasRestarted?: boolean },
   platform: NodeJS.Platform = process.platform,
 ): string | undefined {
   if (node.version === version) return undefined
-  // On Windows, a restart stays within the old process. Elsewhere, it stays within the node's own installation.
-  const commands = platform === 'win32' || hasRestarted ? '`hg node stop`, then `hg node start`' : '`hg node restart`'
   const runs = isOlder(node.version, version) ? 'still runs' : 'runs'
-  return `node ${node.name} ${runs} version ${node.version}; restart it to use ${version}: ${commands}`
+  const notice = `node ${node.name} ${runs} version ${node.version}; restart it to use ${version}: `
+  const { 'restart-node': restart, 'start-again': startAgain } = DOCTOR_ADVICE
+  // On Windows, a node restarts within its old process. Elsewhere, it stays within its own installation.
+  if (platform === 'win32' || hasRestarted) return notice + startAgain
+  return notice + (isOwnBackgroundNode(node) ? restart : `${restart}, or if it runs from another path, ${startAgain}`)
+}
+
+/**
+ * Whether this user may start another process in a node's place, because no terminal or service manager owns it. Only a node
+ * that `hg` or `hgbuild` has put into the background prints to its log. False except on Linux.
+ */
+export function isOwnBackgroundNode({ pid, home }: Pick<FrozenStatus, 'pid' | 'home'>): boolean {
+  const groups = systemText(`/proc/${pid}/cgroup`)
+  if (!isOwnProcess(pid) || (/\.service$/m.test(groups) && groups !== systemText('/proc/self/cgroup'))) return false
+  // The log may have been rotated.
+  return ifThere(() => readlinkSync(`/proc/${pid}/fd/1`).startsWith(logFile(realpathSync(home)))) ?? false
 }
 
 /** Makes every query but the frozen ones fail with advice if the node is of another release. */

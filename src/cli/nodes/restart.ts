@@ -11,7 +11,7 @@ import { readMeshKey } from '../../node/settings/mesh-key.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
 import type { CommandCall, Context } from '../command.ts'
 import { installedFolder, programCommand } from '../package-folder.ts'
-import { nodeSettings } from './node-settings.ts'
+import { nodeSettings, type SettingsPlace } from './node-settings.ts'
 import type { StartedNode } from './settings-answers.ts'
 
 /** A node's answer to `hg node restart`: why it would not start again, or null if it restarts. */
@@ -22,20 +22,29 @@ export async function answerRestart(
   components: StartedNode,
   restart: (settings: Settings) => void,
 ): Promise<Shaped<typeof isRestartAnswer>> {
-  const { flags, settings } = components
   try {
-    const saved = await nodeSettings(flags, components)
-    if (saved.meshKey !== undefined) await readMeshKey(saved.meshKey)
-    else if (settings().meshKey !== undefined) return { problem: 'its mesh key is gone, so it would leave its mesh' }
+    const saved = await settingsForRestart(components.flags, components, components.settings().meshKey)
     const command = installedCommand(components)
     accessSync(command[0] ?? '', constants.X_OK)
     accessSync(command.at(-1) ?? '')
-    await checkStartNeeds(saved, components.stateDirectory)
     restart(saved)
     return { problem: null }
   } catch (error) {
     return { problem: messageOf(error) }
   }
+}
+
+/** The settings that a node would restart with. Rejects if it could not. `keyFile` is the key that the user had supplied. */
+export async function settingsForRestart(
+  flags: CommandCall['flags'],
+  place: SettingsPlace,
+  keyFile: unknown,
+): Promise<Settings> {
+  const saved = await nodeSettings(flags, place)
+  if (saved.meshKey !== undefined) await readMeshKey(saved.meshKey)
+  else if (keyFile) throw new Error('its mesh key is gone, so it would leave its mesh')
+  await checkStartNeeds(saved, place.stateDirectory)
+  return saved
 }
 
 /**

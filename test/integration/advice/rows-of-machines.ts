@@ -4,6 +4,7 @@ import { labMissing, programsMissing } from '../../lab/support.ts'
 import { cured, distributed, JOIN, MET, OWN_MESH, type Row, row } from './row.ts'
 
 const DOCTOR = 'hg doctor'
+const OLD_VERSION = `package old; sed -i 's/"version": ".*"/"version": "0.1.0"/' old/package.json`
 const GCC = 'hgbuild gcc -c a.c'
 const IN_MESH = /^ok +peers: 1 other node/m
 const IN_CONTAINER = ['/.dockerenv', '/run/.containerenv'].some(existsSync)
@@ -145,6 +146,17 @@ export const MACHINE_ROWS: readonly Row[] = [
     follow: 'mv "a b" ab',
   }),
   cured(IN_CONTAINER ? 'sandbox/container' : 'sandbox/service', 'sandbox', '$NO_NAMESPACES hg doctor', DOCTOR),
+
+  // Another version, installed at another path
+  cured('doctor/restart-node', 'node', DOCTOR, DOCTOR, {
+    setUp: `${OLD_VERSION}; old/bin/hg node start --detach`,
+    follow: 'hg node restart',
+  }),
+  cured('doctor/start-again', 'node', DOCTOR, DOCTOR, {
+    setUp: `${OLD_VERSION}; setsid -f old/bin/hg node start > terminal 2>&1`,
+    follow: 'hg node stop; start desk',
+    settles: true,
+  }),
 
   // Mesh keys
   cured('safety/new-key', 'node', DOCTOR, DOCTOR, { setUp: 'start desk; key desk 1', follow: 'hg node restart' }),

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { cpSync, globSync, rmSync } from 'node:fs'
+import { cpSync, globSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { packageVersion } from '../../../src/cli/package-folder.ts'
@@ -8,7 +8,7 @@ import { SmallProject } from '../storage/small-project.ts'
 import { undo } from '../undo.ts'
 import { type Installed, installed } from './installed-version.ts'
 import { buildReleased, LAST_RELEASE, releasedMissing } from './released-program.ts'
-import { PRESENT } from './version-node.ts'
+import { PRESENT, runVersion, startVersion } from './version-node.ts'
 
 const NOTICE = `node old still runs version ${LAST_RELEASE.version}; restart it to use ${packageVersion}: `
 
@@ -22,8 +22,8 @@ suite(`the programs of ${LAST_RELEASE.version} beside this version`, { skip: rel
   test('a node that somebody has started', async (t) => {
     const project = new SmallProject(t)
     const [old, present] = [installed(released, project), installed(PRESENT, project)]
-    await old.start('--name', 'old')
-    const { pid } = await old.json('node status')
+    await old.start('--name', 'old', '--slots', '3', '--no-sampling', '--safe-options=-fone;-ftwo')
+    const { id, pid } = await old.json('node status')
 
     await t.test('is shown', async () => {
       assert.equal((await present.json('node status')).pid, pid)
@@ -44,12 +44,38 @@ suite(`the programs of ${LAST_RELEASE.version} beside this version`, { skip: rel
       }
       assert.deepEqual([(await old.json('jobs')).jobs, (await old.json('node status')).pid], [[], pid])
     })
-    await t.test('restarts within its own installation, so the advice goes on to stop it', async () => {
-      assert.match(await present.run('hg node restart'), /: `hg node stop`, then `hg node start`\n$/)
-      await present.run('hg node stop')
-      await present.start()
+    await t.test('stays if this version could not start in its place', async () => {
+      const config = join(project.path, 'state/home/config.toml')
+      writeFileSync(config, 'cache-size = "much"\n')
+      assert.match((await present.attempt('hg node restart')).stderr, /was not restarted: .*cache-size/)
+      rmSync(config)
+      assert.equal((await present.json('node status')).pid, pid)
+    })
+    await t.test('is replaced by `hg node restart`, and keeps its options', async () => {
+      const settings = async (program: Installed) => {
+        const all: readonly { name: string; running?: { value: unknown } }[] = (await program.json('config list'))
+          .settings
+        const given = ['name', 'slots', 'sampling', 'safe-options', 'mdns', 'port']
+        return given.map((key) => all.find(({ name }) => name === key)?.running?.value)
+      }
+      const before = await settings(old)
+      assert.equal(await present.run('hg node restart'), `node old has restarted, with version ${packageVersion}\n`)
+      assert.deepEqual(await settings(present), before)
+      assert.equal((await present.json('node status')).id, id)
       assert.doesNotMatch(await present.run('hg peers'), /runs version/)
     })
+  })
+
+  test('a node in a terminal or a service restarts within its own installation, and the advice says so', async (t) => {
+    const home = join(new SmallProject(t).path, 'other-home')
+    const { status } = await startVersion(t, released, { home, options: ['--name', 'old'] })
+    const hg = async (...words: string[]) => (await runVersion(PRESENT, ['hg', ...words], { home })).stderr
+    assert.match(await hg('peers'), /`hg node restart`, or if it runs from another path, `hg node stop`/)
+    assert.match(await hg('node', 'restart'), /: `hg node stop`, then `hg node start` /)
+    assert.equal(
+      JSON.parse((await runVersion(PRESENT, ['hg', 'node', 'status', '--json'], { home })).stdout).pid,
+      status.pid,
+    )
   })
 
   test('`hg node restart` upgrades a node whose installation was replaced', async (t) => {

@@ -22,12 +22,15 @@ test('versions are compared number by number', () => {
   assert.ok(!isOlder('1.2.3', '1.2.3'))
 })
 
-test('the notice names `hg node restart` if that upgrades the node', () => {
+test('for a node that cannot be replaced, the notice also says what to do after installing at another path', () => {
   const notice = (version: string, platform: NodeJS.Platform) =>
-    otherVersionNotice({ name: 'desk', version }, { version: '0.10.0' }, platform) ?? ''
-  assert.match(notice('0.9.0', 'linux'), /^node desk still runs version 0\.9\.0.*: `hg node restart`$/)
+    otherVersionNotice({ name: 'desk', version, pid: ENDED, home: '/none' }, { version: '0.10.0' }, platform) ?? ''
+  assert.match(
+    notice('0.9.0', 'linux'),
+    /^node desk still runs version 0\.9\.0.*: `hg node restart`, or if .*`hg node stop`/,
+  )
   assert.match(notice('0.11.0', 'linux'), /^node desk runs version 0\.11\.0/)
-  assert.match(notice('0.9.0', 'win32'), /: `hg node stop`, then `hg node start`$/)
+  assert.match(notice('0.9.0', 'win32'), /: `hg node stop`, then `hg node start` .*`hg service install`/)
   assert.equal(notice('0.10.0', 'linux'), '')
 })
 
