@@ -1,5 +1,5 @@
 import { parseSubject, type ToolName } from '../base/programs/tool-names.ts'
-import type { JobStatus } from '../status/job-listing.ts'
+import { endOf, type JobStatus } from '../status/job-listing.ts'
 import { briefMiss, briefReason, countedCode, describeMiss, hasFailed, localReason } from '../status/reasons.ts'
 
 /** Why a group of compiles ran locally or missed the cache, and what to do about it. */
@@ -11,8 +11,6 @@ export interface Advice {
   /** The affected jobs, slowest first. */
   readonly jobs: readonly JobStatus[]
 }
-
-const endOf = ({ startedAt, phases }: JobStatus) => startedAt + (phases['totalMs'] ?? 0)
 
 /**
  * Approximates a build's critical path: the last call to end, the last one that ended before that began, and so on. The
@@ -27,7 +25,7 @@ export function criticalPath(jobs: readonly JobStatus[]): readonly JobStatus[] {
   return path
 }
 
-export function slowest(jobs: readonly JobStatus[], max: number): readonly JobStatus[] {
+export function slowest(jobs: readonly JobStatus[], max = jobs.length): readonly JobStatus[] {
   return jobs.toSorted((a, b) => (b.phases['totalMs'] ?? 0) - (a.phases['totalMs'] ?? 0)).slice(0, max)
 }
 
@@ -53,24 +51,15 @@ function advice(
   brief: (code: string) => string,
   words: (reason: string, tool?: ToolName) => { readonly why: string; readonly remedy: string } | undefined,
 ): readonly Advice[] {
-  const codeOf = (reason: string) => reason.replace(/:.*$/s, '')
-  const byCode = Map.groupBy(
-    jobs.filter((job) => reasonOf(job) !== null),
-    (job) => codeOf(reasonOf(job) ?? ''),
-  )
-  return [...byCode]
-    .sort(([, a], [, b]) => b.length - a.length)
-    .map(([code, those]) => {
-      const reasons = Map.groupBy(those, (job) => reasonOf(job) ?? '')
-      const [most = code] = [...reasons].sort(([, a], [, b]) => b.length - a.length)[0] ?? []
-      const [tool, another] = new Set(those.map(({ subject }) => parseSubject(subject).tool))
-      return {
-        code,
-        title: brief(code),
-        why: '',
-        remedy: '',
-        ...words(most, another ? undefined : tool),
-        jobs: slowest(those, those.length),
-      }
-    })
+  return byFrequency(jobs, (job) => reasonOf(job)?.replace(/:.*$/s, '')).map(([code, those]) => {
+    const [most = code] = byFrequency(those, reasonOf)[0] ?? []
+    const [tool, another] = new Set(those.map(({ subject }) => parseSubject(subject).tool))
+    const { why = '', remedy = '' } = words(most, another ? undefined : tool) ?? {}
+    return { code, title: brief(code), why, remedy, jobs: slowest(those) }
+  })
+}
+
+function byFrequency(jobs: readonly JobStatus[], keyOf: (job: JobStatus) => string | null | undefined) {
+  const groups = [...Map.groupBy(jobs, (job) => keyOf(job) ?? '')]
+  return groups.filter(([key]) => key !== '').sort(([, a], [, b]) => b.length - a.length)
 }

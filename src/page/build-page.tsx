@@ -80,7 +80,7 @@ function Build({ page: { id, name, build, jobs, explanation, commands } }: { rea
         </p>
       </section>
       <JobsCard title="What failed" node={id} name={name} jobs={failed} />
-      {explanation && <Explained explanation={explanation} />}
+      {explanation && <Explained {...explanation} />}
       <AdviceList
         title={`Why compiles ran locally on ${name}`}
         node={id}
@@ -214,7 +214,7 @@ function AllCompiles({ jobs, ...init }: JobsInit) {
         )}
       </header>
       {found.length === 0 && <p class="muted">No matching files.</p>}
-      <Jobs {...init} jobs={slowest(found, found.length)} />
+      <Jobs {...init} jobs={slowest(found)} />
     </section>
   )
 }

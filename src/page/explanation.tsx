@@ -11,11 +11,7 @@ import { Prose } from './prose.tsx'
 import { ShareCell, Table } from './table.tsx'
 
 /** What `hg why` says about a build's time and its machines. */
-export function Explained({
-  explanation: { time, machines, lookAhead, bestChange },
-}: {
-  readonly explanation: Explanation
-}) {
+export function Explained({ time, machines, lookAhead, bestChange }: Explanation) {
   const wallMs = TIME_PARTS.reduce((sum, [part]) => sum + time[part], 0)
   return (
     <>

@@ -55,10 +55,7 @@ export function dayAndTime(at: number): string {
   return isToday ? clockTime(at) : `${date.toLocaleDateString([], { day: 'numeric', month: 'short' })} ${clockTime(at)}`
 }
 
-export function describePlace(
-  { peer, cache, onSave }: Pick<JobStatus, 'peer' | 'cache' | 'onSave'>,
-  node: string,
-): string {
+export function describePlace({ peer, cache, onSave }: JobStatus, node: string): string {
   if (peer !== null) return peer
   if (cache === null) return node
   if (onSave) return 'compiled on save'

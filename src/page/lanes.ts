@@ -160,15 +160,15 @@ export function joinNarrow(bars: readonly PlacedBar[], pixelMs: number): readonl
   const narrow = 2 * pixelMs
   for (const bar of bars) {
     const key = `${bar.row} ${bar.machine}`
-    const index = last.get(key)
-    const before = index === undefined ? undefined : joined[index]
+    const index = last.get(key) ?? joined.length
+    const before = joined[index]
     const joins =
       before !== undefined &&
       before.client === bar.client &&
       before.outcome === bar.outcome &&
       bar.from - before.to < pixelMs &&
       (bar.to - bar.from < narrow || before.to - before.from < narrow)
-    if (joins && index !== undefined) {
+    if (joins) {
       const count = before.count + bar.count
       joined[index] = { ...before, to: Math.max(before.to, bar.to), count, label: `${count} compiles`, link: undefined }
     } else {
@@ -194,10 +194,7 @@ export interface RowLayout {
 }
 
 /** Gives each machine a row per slot, or per compile that it ran at once, and enough rows for its name to fit beside them. */
-export function rowLayout(
-  nodes: readonly LaneMachine[],
-  bars: readonly Pick<PlacedBar, 'machine' | 'row'>[],
-): RowLayout {
+export function rowLayout(nodes: readonly LaneMachine[], bars: readonly PlacedBar[]): RowLayout {
   const rows = new Map(nodes.map(({ id, slots }) => [id, Math.max(1, slots)]))
   for (const { machine, row } of bars) rows.set(machine, Math.max(rows.get(machine) ?? 0, row + 1))
   const total = [...rows.values()].reduce((sum, count) => sum + count, 0)

@@ -72,16 +72,15 @@ export function Machines({ mesh: { nodes, nearby, lost, activity } }: { readonly
 /** Grouped by target: a cross compiler may have the same version as the native one. */
 function Compilers({ toolchains }: Pick<WorkerStatus, 'toolchains'>) {
   if (toolchains.length === 0) return <>none</>
-  const targets = [...new Set(toolchains.map(({ target }) => target))]
-  const versionsFor = (target: string) =>
-    new Set(toolchains.filter((each) => each.target === target).map(({ version }) => version))
-  const count = targets.reduce((sum, target) => sum + versionsFor(target).size, 0)
+  const byTarget = Map.groupBy(toolchains, ({ target }) => target)
+  const targets = Array.from(byTarget, ([target, all]) => [target, new Set(all.map(({ version }) => version))] as const)
+  const count = targets.reduce((sum, [, versions]) => sum + versions.size, 0)
   return (
     <details>
       <summary>{counted(count, 'compiler')}</summary>
-      {targets.map((target) => (
+      {targets.map(([target, versions]) => (
         <Fragment key={target}>
-          {[...versionsFor(target)].join(', ')}
+          {[...versions].join(', ')}
           <small>for {target}</small>
         </Fragment>
       ))}

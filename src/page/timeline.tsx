@@ -113,7 +113,7 @@ export function Timeline({
         </ul>
         <Chart {...{ bars, layout, from, to, colours, nameOf }} now={mesh.now} onMove={show} onSelect={select} />
       </div>
-      <p class="hint">Drag to see earlier compiles, Ctrl+scroll to zoom. Select a bar for details.</p>
+      <small class="hint">Drag to see earlier compiles, Ctrl+scroll to zoom. Select a bar for details.</small>
       <button
         type="button"
         class="more"
