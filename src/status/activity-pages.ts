@@ -2,7 +2,7 @@ import type { FastifyPluginAsync } from 'fastify'
 import type { Clock } from '../base/clock.ts'
 import { ACTIVITY_JOBS_MAX, HISTORY_JOBS_MAX_MS } from '../base/limits/limits.ts'
 import type { MeshBuilds, MeshJobs, NodeActivity } from './activity.ts'
-import type { JobStatus } from './job-listing.ts'
+import { endOf } from './job-listing.ts'
 import type { LiveFeed } from './live-feed.ts'
 import type { MeshActivity } from './mesh-activity.ts'
 
@@ -47,15 +47,13 @@ export function activityPages({ clock, activity, feed }: ActivityPagesComponents
 
     app.get('/events', async (request, reply) => {
       const { raw } = reply
-      let began = false
       const end = await feed.watch((news) => {
-        if (!began) {
+        if (!raw.headersSent) {
           reply.hijack()
           const headers = Object.entries(reply.getHeaders()).flatMap(([name, value]) =>
             value === undefined ? [] : [[name, String(value)] as const],
           )
           raw.writeHead(200, { ...Object.fromEntries(headers), 'content-type': 'text/event-stream' })
-          began = true
         }
         // Disconnect a slow reader rather than buffer without limit; it will reconnect.
         if (raw.writableLength > NEWS_HELD_MAX_BYTES) raw.destroy()
@@ -71,7 +69,6 @@ export function activityPages({ clock, activity, feed }: ActivityPagesComponents
 
 /** The jobs of all nodes by end time, each with the name of its client. */
 function jobsOfAll(nodes: readonly NodeActivity[]): MeshJobs {
-  const endOf = ({ startedAt, phases }: JobStatus) => startedAt + (phases['totalMs'] ?? 0)
   return nodes
     .flatMap(({ name, jobs }) => jobs.map((job) => ({ node: name, ...job })))
     .sort((a, b) => endOf(a) - endOf(b))

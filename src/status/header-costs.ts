@@ -47,10 +47,7 @@ export function describeHeader(
   return header === undefined ? null : { header, chains: chainsTo(includesIn, header.path, reads) }
 }
 
-function costsOf(
-  history: HeaderCostsComponents['history'],
-  { paths, compiles }: PastReads,
-): ReadonlyMap<string, HeaderCost> {
+function costsOf(history: Pick<History, 'headerChanges'>, { paths, compiles }: PastReads): Map<string, HeaderCost> {
   const size = paths.keys().reduce((last, id) => Math.max(last, id), 0) + 1
   const [counts, times] = [new Uint32Array(size), new Float64Array(size)]
   for (const { source, costMs, files } of compiles) {
@@ -77,10 +74,8 @@ function chainsTo(includesIn: IncludesIn, header: string, { paths, compiles }: P
     .sort((a, b) => b.costMs - a.costMs)
     .slice(0, FOLLOWED_SOURCES_MAX)
     .flatMap(({ source, costMs, files }) => {
-      const through = chainOf(
-        source,
-        [...files].flatMap((each) => paths.get(each) ?? []),
-      )
+      const read = [...files].flatMap((each) => paths.get(each) ?? [])
+      const through = chainOf(source, read)
       return through === undefined ? [] : { source, costMs, through }
     })
   const groups = Map.groupBy(followed, ({ through }) => through.join('\0'))

@@ -18,10 +18,7 @@ export interface StatusServerComponents {
 
 /** Creates the HTTP application, without binding a port. */
 export function statusPages({ page, version, access, also }: StatusServerComponents): FastifyInstance {
-  const app = fastify({
-    bodyLimit: HTTP_BODY_MAX_BYTES,
-    exposeHeadRoutes: true,
-  })
+  const app = fastify({ bodyLimit: HTTP_BODY_MAX_BYTES, exposeHeadRoutes: true })
 
   const admits = audienceCheck(access)
   app.addHook('onRequest', async (request, reply) => {
@@ -71,15 +68,11 @@ const SECURITY_HEADERS = {
  * users and scripts send `localhost` or an IP address.
  */
 export function isLocalHost(host: string | undefined): boolean {
-  if (host === undefined) return false
-  const name = /^(\[[\da-f:.]+\]|[^:]+)(?::\d{1,5})?$/i.exec(host)?.[1]?.toLowerCase()
-  if (name === undefined) return false
+  const name = /^(\[[\da-f:.]+\]|[^:]+)(?::\d{1,5})?$/i.exec(host ?? '')?.[1]?.toLowerCase() ?? ''
   return name === 'localhost' || name.endsWith('.localhost') || isIP(name.replace(/^\[(.*)\]$/, '$1')) !== 0
 }
 
 /** Whether a request comes from no web page (no `Origin`), or from one that this machine served. */
 export function isLocalOrigin(origin: string | undefined): boolean {
-  if (origin === undefined) return true
-  const host = /^https?:\/\/([^/]+)$/i.exec(origin)?.[1]
-  return isLocalHost(host)
+  return origin === undefined || isLocalHost(/^https?:\/\/([^/]+)$/i.exec(origin)?.[1])
 }

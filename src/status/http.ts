@@ -13,10 +13,10 @@ import type { Logger } from '../base/log.ts'
 import { isPortTaken, wouldShadowListener } from '../base/system/ports.ts'
 import type { StatusServerComponents } from './http-pages.ts'
 
-export type StatusStartFailure = { readonly code: 'STATUS_HOST_FOREIGN' } | { readonly code: 'STATUS_PORT_FORBIDDEN' }
-
 /** The HTTP server cannot listen on the configured address; the message includes a hint. */
-export class StatusStartError extends HybridgridError<StatusStartFailure> {}
+export class StatusStartError extends HybridgridError<{
+  readonly code: 'STATUS_HOST_FOREIGN' | 'STATUS_PORT_FORBIDDEN'
+}> {}
 
 export interface StatusServerInit {
   readonly host: string
@@ -97,20 +97,14 @@ async function listen(server: Server, host: string, port: number): Promise<void>
   await once(server, 'listening')
 }
 
-/** System errors for an address that is not local, or a port that this user may not bind. */
-const LISTEN_FAULTS: ReadonlyMap<string, StatusStartFailure['code']> = new Map([
-  ['EADDRNOTAVAIL', 'STATUS_HOST_FOREIGN'],
-  ['ENOTFOUND', 'STATUS_HOST_FOREIGN'],
-  ['EAI_AGAIN', 'STATUS_HOST_FOREIGN'],
-  ['EACCES', 'STATUS_PORT_FORBIDDEN'],
-])
-
+/** Explains the system's errors for an address that is not local, or a port that this user may not bind. */
 function statusStartError(cause: unknown, host: string, port: number): unknown {
-  const code = LISTEN_FAULTS.get(errnoOf(cause))
-  if (code === undefined) return cause
-  const message = {
-    STATUS_HOST_FOREIGN: `${host} is not an address of this machine\n  hint: choose another with --http-host; 0.0.0.0 listens on all interfaces`,
-    STATUS_PORT_FORBIDDEN: `this user may not listen on port ${port}\n  hint: choose one above 1023 with --http-port`,
-  }[code]
-  return new StatusStartError({ code }, message, { cause })
+  const errno = errnoOf(cause)
+  if (errno === 'EACCES') {
+    const message = `this user may not listen on port ${port}\n  hint: choose one above 1023 with --http-port`
+    return new StatusStartError({ code: 'STATUS_PORT_FORBIDDEN' }, message, { cause })
+  }
+  if (!['EADDRNOTAVAIL', 'ENOTFOUND', 'EAI_AGAIN'].includes(errno)) return cause
+  const message = `${host} is not an address of this machine\n  hint: choose another with --http-host; 0.0.0.0 listens on all interfaces`
+  return new StatusStartError({ code: 'STATUS_HOST_FOREIGN' }, message, { cause })
 }

@@ -1,8 +1,7 @@
-import { causeFields } from '../action/preload-cause.ts'
 import { added, both, counts, fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
-import { isSharingAdvice, type MissReason } from '../cache/miss-reason.ts'
+import { isSharingAdvice } from '../cache/miss-reason.ts'
 import { isReasonWithCause } from '../cache/uncached.ts'
-import type { JobRecord, JobTotals } from '../execution/calls/job-log.ts'
+import type { JobTotals } from '../execution/calls/job-log.ts'
 import type { AheadTotals } from '../look-ahead/ahead/made-results.ts'
 import type { GuessTotals } from '../look-ahead/speculation/guess.ts'
 
@@ -110,11 +109,8 @@ export const isStats = fields({
 })
 export type Stats = Shaped<typeof isStats>
 
-/** Formats a miss as its code, plus the changed file and the number of other changed files. */
-function missText(miss: MissReason): string {
-  if (!('path' in miss)) return miss.code
-  const others = miss.count > 1 ? ` and ${miss.count - 1} more` : ''
-  return `${miss.code}: ${miss.path}${others}`
+export function endOf({ startedAt, phases }: JobStatus): number {
+  return startedAt + (phases['totalMs'] ?? 0)
 }
 
 /** A label for where a job's result came from: `pi`, `cache local`, `here`. */
@@ -122,52 +118,9 @@ export function placeOf({ peer, cache }: Pick<JobStatus, 'peer' | 'cache'>): str
   return peer ?? (cache === null ? 'here' : `cache ${cache}`)
 }
 
-/** A record of the job log as JSON. */
-export function jobStatus({
-  build,
-  startedAt,
-  subject,
-  compile,
-  link,
-  place,
-  miss,
-  noTree,
-  uncached,
-  exitCode,
-  phases,
-}: JobRecord): JobStatus {
-  const producer = place.at === 'peer' ? { id: place.peer, name: place.name } : place.at === 'cache' && place.producer
-  return {
-    build: build ?? null,
-    startedAt,
-    subject,
-    compile,
-    ...(link && { link }),
-    peer: place.at === 'peer' ? place.name : null,
-    way: place.at === 'peer' ? place.way : null,
-    cache: place.at === 'cache' ? place.name : null,
-    ...(producer && { producer: producer.name, producerId: producer.id }),
-    ...(place.at !== 'local' && place.compatible !== undefined && { compatible: place.compatible }),
-    ...(place.at === 'cache' && place.onSave && { onSave: true }),
-    ...(place.at === 'cache' && place.noEffect && { noEffect: missText(place.noEffect) }),
-    ...(phases.callMs !== undefined && { startedEarly: true }),
-    ...(place.at === 'local' && place.reason === 'resumed' && { incremental: true }),
-    reason: place.at === 'local' ? place.reason : null,
-    ...(place.at === 'local' && place.cause !== undefined && causeFields(place.cause)),
-    miss: miss === undefined ? null : missText(miss),
-    ...(noTree && { noTree }),
-    ...(uncached && { uncached }),
-    exitCode: exitCode ?? (place.at === 'local' ? null : 0),
-    phases: Object.fromEntries(Object.entries(phases).filter(([, ms]) => ms !== undefined)),
-  }
-}
-
 /** Totals of the job log as JSON. */
-export function stats(
-  { calls, compiles, remote, cached, links, linksCached, byMiss, byCache, byPeer, byReason, ...more }: JobTotals,
-  ahead?: AheadTotals,
-  guesses?: GuessTotals,
-): Stats {
+export function stats(totals: JobTotals, ahead?: AheadTotals, guesses?: GuessTotals): Stats {
+  const { calls, compiles, remote, cached, links, linksCached, byMiss, byCache, byPeer, byReason, ...more } = totals
   return {
     calls,
     compiles,

@@ -70,10 +70,7 @@ export class LiveFeed {
       const after = new Map(ready[0]?.lastJobs?.keys().map((node) => [node, oldest(node)]))
       // A failed round reports no activity; the next one asks for the same jobs again.
       const activity = ready.length === 0 ? [] : await this.#activity(after).catch(() => [])
-      this.#send(
-        ready.filter((each) => this.#subscribers.has(each)),
-        activity,
-      )
+      this.#send(ready, activity)
     }
     this.#loop = undefined
   }
@@ -86,7 +83,7 @@ export class LiveFeed {
   #send(subscribers: readonly Subscriber[], all: readonly NodeActivity[]): void {
     const { clock, nodes, lost } = this.#components
     const mesh = { now: clock.wallTime(), nodes: nodes(), lost: lost() }
-    for (const subscriber of subscribers) {
+    for (const subscriber of subscribers.filter((each) => this.#subscribers.has(each))) {
       subscriber.lastJobs ??= new Map()
       const { send, lastJobs } = subscriber
       const activity = all.map((node) => {

@@ -1,18 +1,15 @@
-import { withDeadline } from '../base/async/deadline.ts'
-import type { Clock } from '../base/clock.ts'
 import { lruCache } from '../base/collections/lru-cache.ts'
 import type { Shape } from '../base/data/shape.ts'
-import { PEERS_MAX, STATUS_FORWARD_MS, STATUS_REQUEST_MAX_BYTES, STATUS_SERVE_MS } from '../base/limits/limits.ts'
+import { PEERS_MAX } from '../base/limits/limits.ts'
 import {
   ACTIVITY_PROTOCOL,
   type ActivityRequest,
   decodeActivityRequest,
   encodeActivityRequest,
 } from '../protocols/activity.ts'
-import type { MeshSession, PeerId } from '../protocols/mesh.ts'
-import type { SessionPool } from '../protocols/session-pool.ts'
+import type { PeerId } from '../protocols/mesh.ts'
 import { type BuildPage, isBuildPage, isJobPage, isNodeActivity, type JobPage, type NodeActivity } from './activity.ts'
-import { receiveJson, sendJson } from './json-answer.ts'
+import { type AskingComponents, askPeer, jsonHandler } from './json-answer.ts'
 
 /** Queries about this node's own builds. */
 export interface OwnActivity {
@@ -22,9 +19,7 @@ export interface OwnActivity {
   job(id: number): JobPage
 }
 
-export interface MeshActivityComponents {
-  readonly clock: Clock
-  readonly sessions: Pick<SessionPool, 'use'>
+export interface MeshActivityComponents extends AskingComponents {
   readonly peers: () => readonly PeerId[]
   readonly own: OwnActivity
 }
@@ -48,10 +43,13 @@ export class MeshActivity {
   async since(moment: number, after: ReadonlyMap<string, number> = new Map()): Promise<readonly NodeActivity[]> {
     const { clock, own } = this.#components
     const mine = own.jobs({ since: moment, after: after.get(own.self) ?? 0 })
-    const others = await this.#askAll(isNodeActivity, (peer) => {
-      return { about: 'jobs', since: moment, after: after.get(peer) ?? 0 }
-    })
-    return [mine, ...others.map(({ answer, askedAt }) => aligned(answer, (askedAt + clock.wallTime()) / 2))]
+    const askedAt = clock.wallTime()
+    const others = await this.#askAll(isNodeActivity, (peer) => ({
+      about: 'jobs',
+      since: moment,
+      after: after.get(peer) ?? 0,
+    }))
+    return [mine, ...others.map((answer) => aligned(answer, (askedAt + clock.wallTime()) / 2))]
   }
 
   /** Finds a build on any node; null if no node that answers has it. */
@@ -59,7 +57,7 @@ export class MeshActivity {
     const mine = this.#components.own.build(id)
     if (mine !== null) return mine
     const others = await this.#askAll(isBuildPage, () => ({ about: 'build', id }))
-    return others.find(({ answer }) => answer !== null)?.answer ?? null
+    return others.find((answer) => answer !== null) ?? null
   }
 
   /** Fetches a job from a node by its id. */
@@ -70,70 +68,40 @@ export class MeshActivity {
     return (await this.#ask(peer, { about: 'job', id }, isJobPage)) ?? null
   }
 
-  async #askAll<T>(
-    shape: Shape<T>,
-    requestFor: (peer: PeerId) => ActivityRequest,
-  ): Promise<readonly { readonly answer: T; readonly askedAt: number }[]> {
+  async #askAll<T>(shape: Shape<T>, requestFor: (peer: PeerId) => ActivityRequest): Promise<readonly T[]> {
     const { clock, peers } = this.#components
     const responsive = peers().filter((peer) => (this.#skipped.get(peer)?.until ?? 0) <= clock.now())
-    const answers = await Promise.all(
-      responsive.map(async (peer) => {
-        const askedAt = clock.wallTime()
-        const answer = await this.#ask(peer, requestFor(peer), shape)
-        return answer === undefined ? undefined : { answer, askedAt }
-      }),
-    )
+    const answers = await Promise.all(responsive.map((peer) => this.#ask(peer, requestFor(peer), shape)))
     return answers.filter((each) => each !== undefined)
   }
 
   async #ask<T>(peer: PeerId, request: ActivityRequest, shape: Shape<T>): Promise<T | undefined> {
-    const { clock, sessions } = this.#components
-    const exchange = async (session: MeshSession, signal: AbortSignal) => {
-      await session.write(encodeActivityRequest(request), signal)
-      return receiveJson(session, shape, signal)
-    }
     try {
-      const answer = await withDeadline(clock, STATUS_FORWARD_MS, undefined, (signal) =>
-        sessions.use(peer, ACTIVITY_PROTOCOL, (session) => exchange(session, signal), signal),
-      )
+      const answer = await askPeer(this.#components, peer, ACTIVITY_PROTOCOL, encodeActivityRequest(request), shape)
       this.#skipped.delete(peer)
       return answer
     } catch {
       const ms = Math.min(SKIPPED_MS.max, 2 * (this.#skipped.get(peer)?.ms ?? 0) || SKIPPED_MS.first)
-      this.#skipped.set(peer, { ms, until: clock.now() + ms })
+      this.#skipped.set(peer, { ms, until: this.#components.clock.now() + ms })
       return undefined
     }
   }
 }
 
 /** Serves `/hybridgrid/activity/1.0.0` with this node's own builds. */
-export function activityHandler({
-  clock,
-  own,
-}: Pick<MeshActivityComponents, 'clock' | 'own'>): (session: MeshSession) => Promise<void> {
-  return async (session) => {
-    for (;;) {
-      const frame = await session.read(STATUS_REQUEST_MAX_BYTES)
-      const request = frame && decodeActivityRequest(frame)
-      if (request === undefined) return session.close()
-      const answer = answerOf(own, request)
-      await withDeadline(clock, STATUS_SERVE_MS, session.closed, (signal) => sendJson(session, answer, signal))
-    }
-  }
-}
-
-function answerOf(own: OwnActivity, request: ActivityRequest): unknown {
-  if (request.about === 'jobs') return own.jobs(request)
-  return request.about === 'build' ? own.build(request.id) : own.job(request.id)
+export function activityHandler({ clock, own }: Pick<MeshActivityComponents, 'clock' | 'own'>) {
+  return jsonHandler(clock, (frame) => {
+    const request = decodeActivityRequest(frame)
+    if (request === undefined) return undefined
+    if (request.about === 'jobs') return own.jobs(request)
+    return request.about === 'build' ? own.build(request.id) : own.job(request.id)
+  })
 }
 
 /** Converts a peer's times to the local clock. `heardAt` is the local time that corresponds to `activity.now`. */
 function aligned(activity: NodeActivity, heardAt: number): NodeActivity {
   const offsetMs = activity.now - heardAt
-  const shifted = <T extends { readonly startedAt: number }>(each: T): T => ({
-    ...each,
-    startedAt: each.startedAt - offsetMs,
-  })
+  const shifted = <T extends { startedAt: number }>(each: T): T => ({ ...each, startedAt: each.startedAt - offsetMs })
   return {
     ...activity,
     now: heardAt,

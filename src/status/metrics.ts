@@ -1,4 +1,4 @@
-import prometheus, { type Registry } from 'prom-client'
+import prometheus, { type Counter, type Gauge, type Registry } from 'prom-client'
 import type { JobTotals } from '../execution/calls/job-log.ts'
 import type { SamplingTotals } from '../execution/verification/sampling-ledger.ts'
 import type { AheadTotals } from '../look-ahead/ahead/made-results.ts'
@@ -13,32 +13,38 @@ export interface MetricsComponents {
   readonly process: Pick<NodeJS.Process, 'cpuUsage' | 'memoryUsage'>
 }
 
+type Sample = readonly [labels: Record<string, string>, value: number]
+
 /** Creates the node's Prometheus registry. Values are read at scrape time. */
 export function metrics({ totals, ahead, sampling, status, process }: MetricsComponents): Registry {
   const registry = new prometheus.Registry()
-  const registers = [registry]
 
-  /** Exports a counter with one label, whose values are maintained elsewhere. */
+  /** Exports a metric whose values are maintained elsewhere. `read` gives each value with its labels. */
+  const metric = (
+    kind: 'Counter' | 'Gauge',
+    name: string,
+    help: string,
+    labelNames: string[],
+    read: () => readonly Sample[],
+  ) => {
+    const collect = () => {
+      made.reset()
+      for (const [labels, value] of read()) made.inc(labels, value)
+    }
+    const made: Counter | Gauge = new prometheus[kind]({ name, help, labelNames, registers: [registry], collect })
+  }
+  const plain = (kind: 'Counter' | 'Gauge', name: string, help: string, read: () => number) =>
+    metric(kind, name, help, [], () => [[{}, read()]])
   const counts = (name: string, help: string, label: string, read: () => Iterable<readonly [string, number]>) =>
-    new prometheus.Counter({
-      name: `hybridgrid_${name}`,
-      help,
-      labelNames: [label],
-      registers,
-      collect() {
-        this.reset()
-        for (const [value, count] of read()) this.inc({ [label]: value }, count)
-      },
-    })
+    metric('Counter', `hybridgrid_${name}`, help, [label], () =>
+      Array.from(read(), ([value, count]) => [{ [label]: value }, count]),
+    )
+  const total = (name: string, help: string, read: (totals: Partial<AheadTotals>) => number | undefined) =>
+    plain('Counter', `hybridgrid_${name}`, help, () => read(ahead() ?? {}) ?? 0)
   const gauge = (name: string, help: string, read: (status: NodeStatus) => number) =>
-    new prometheus.Gauge({
-      name: `hybridgrid_${name}`,
-      help,
-      registers,
-      collect() {
-        this.set(read(status()))
-      },
-    })
+    plain('Gauge', `hybridgrid_${name}`, help, () => read(status()))
+  const inSeconds = (times: Iterable<readonly [string, number]>) =>
+    Array.from(times, ([label, ms]) => [label, ms / 1000] as const)
 
   counts('calls_total', 'Compiler calls since the node started, by where they were served.', 'place', () => [
     ['peer', totals.remote],
@@ -46,14 +52,12 @@ export function metrics({ totals, ahead, sampling, status, process }: MetricsCom
     ['local', totals.calls - totals.remote - totals.cached],
   ])
   counts('call_seconds_total', 'Duration of compiler calls, by where they were served.', 'place', () =>
-    Object.entries(totals.waitedMs).map(([place, ms]) => [place, ms / 1000]),
+    inSeconds(Object.entries(totals.waitedMs)),
   )
   counts('peer_calls_total', 'Remote compiles, by peer.', 'peer', () => totals.byPeer)
   counts('local_calls_total', 'Calls that ran locally, by reason.', 'reason', () => totals.byReason)
   counts('cache_hits_total', 'Cache hits, by the node that had the result.', 'peer', () => totals.byCache)
   counts('cache_misses_total', 'Cache misses, by reason.', 'reason', () => totals.byMiss)
-  const inSeconds = (times: Iterable<readonly [string, number]>) =>
-    Array.from(times, ([label, ms]) => [label, ms / 1000] as const)
   counts('saved_cpu_seconds_total', 'CPU time that the cache and peers spared this node.', 'place', () =>
     inSeconds(Object.entries(totals.savedCpuMs)),
   )
@@ -61,24 +65,9 @@ export function metrics({ totals, ahead, sampling, status, process }: MetricsCom
   counts('served_cpu_seconds_total', 'CPU time of the compiles for others.', 'client', () =>
     inSeconds(totals.cpuMsByClient),
   )
-  const total = (name: string, help: string, read: (totals: AheadTotals) => number) =>
-    new prometheus.Counter({
-      name: `hybridgrid_${name}`,
-      help,
-      registers,
-      collect() {
-        this.reset()
-        const made = ahead()
-        if (made !== undefined) this.inc(read(made))
-      },
-    })
-  total(
-    'ahead_compiles_total',
-    'Ahead-of-time compiles, run before a build requested them.',
-    ({ compiles }) => compiles,
-  )
+  total('ahead_compiles_total', 'Ahead-of-time compiles, run before a build requested them.', (made) => made.compiles)
   total('ahead_used_total', 'Ahead-of-time results that builds used.', ({ used }) => used)
-  total('ahead_vain_cpu_seconds_total', 'CPU time wasted on ahead-of-time compiles.', ({ vainMs }) => vainMs / 1000)
+  total('ahead_vain_cpu_seconds_total', 'CPU time wasted on ahead-of-time compiles.', ({ vainMs = 0 }) => vainMs / 1000)
   counts('sampling_checks_total', 'Remote compiles that were repeated, by result.', 'result', () => [
     ['same', sampling.checks - sampling.mismatches],
     ['different', sampling.mismatches],
@@ -93,43 +82,26 @@ export function metrics({ totals, ahead, sampling, status, process }: MetricsCom
   gauge('peers', 'Other nodes in the mesh.', ({ peers }) => peers)
   gauge('mesh_slots', 'Total slots in the mesh.', ({ meshSlots }) => meshSlots)
   gauge('failing', '1 while this node fails to compile for peers.', ({ failing }) => Number((failing ?? null) !== null))
-  new prometheus.Gauge({
-    name: 'hybridgrid_build_info',
-    help: 'Always 1; the version of the node as a label.',
-    labelNames: ['version'],
-    registers,
-    collect() {
-      this.reset()
-      this.set({ version: status().version }, 1)
-    },
-  })
+  metric('Gauge', 'hybridgrid_build_info', 'Always 1; the version of the node as a label.', ['version'], () => [
+    [{ version: status().version }, 1],
+  ])
 
   // The standard process metrics of Prometheus clients.
-  new prometheus.Counter({
-    name: 'process_cpu_seconds_total',
-    help: 'CPU time of the node itself, without the compilers.',
-    registers,
-    collect() {
-      const { user, system } = process.cpuUsage()
-      this.reset()
-      this.inc((user + system) / 1e6)
-    },
+  plain('Counter', 'process_cpu_seconds_total', 'CPU time of the node itself, without the compilers.', () => {
+    const { user, system } = process.cpuUsage()
+    return (user + system) / 1e6
   })
-  new prometheus.Gauge({
-    name: 'process_resident_memory_bytes',
-    help: 'Resident memory of the node itself.',
-    registers,
-    collect() {
-      this.set(process.memoryUsage().rss)
-    },
-  })
-  new prometheus.Gauge({
-    name: 'process_start_time_seconds',
-    help: 'When the node started, in seconds since 1970.',
-    registers,
-    collect() {
-      this.set(status().startedAt / 1000)
-    },
-  })
+  plain(
+    'Gauge',
+    'process_resident_memory_bytes',
+    'Resident memory of the node itself.',
+    () => process.memoryUsage().rss,
+  )
+  plain(
+    'Gauge',
+    'process_start_time_seconds',
+    'When the node started, in seconds since 1970.',
+    () => status().startedAt / 1000,
+  )
   return registry
 }

@@ -11,7 +11,7 @@ import { parseSubject, type ToolName } from '../base/programs/tool-names.ts'
 import type { MissReason } from '../cache/miss-reason.ts'
 import { LOCAL_REASONS, reasonText, TOOL_REASONS } from '../tools/reasons.ts'
 import type { JobStatus, LastCall } from './job-listing.ts'
-import { describeNoTree, describeUncached } from './uncached-reasons.ts'
+import { describeNoTree, describeUncached, type Explained } from './uncached-reasons.ts'
 
 const NO_ACTION = 'No action needed.'
 
@@ -128,21 +128,19 @@ export function briefMiss(miss: string): string {
 }
 
 /** The explanation and remedy for a local reason; undefined for an unknown code. */
-export function localReason(
-  reason: string,
-  cause?: string,
-  tool?: ToolName,
-): { readonly why: string; readonly remedy: string } | undefined {
+export function localReason(reason: string, cause?: string, tool?: ToolName): Explained | undefined {
   if (!Object.hasOwn(LOCAL_REASONS, reason)) return undefined
   const { why, remedy } = reasonText(reason as LocalReason, tool, cause)
   return { why: withCause(why, cause), remedy }
 }
 
+/** Why a job ran locally; undefined if it did not. */
+export function whyLocal(job: JobStatus): Explained | undefined {
+  return localReason(job.reason ?? '', causeText(job), parseSubject(job.subject).tool)
+}
+
 /** The explanation and remedy for a job's cache miss, such as `header-changed: /usr/include/zlib.h`. */
-export function describeMiss(
-  miss: string,
-  tool?: ToolName,
-): { readonly why: string; readonly remedy: string } | undefined {
+export function describeMiss(miss: string, tool?: ToolName): Explained | undefined {
   const [, code = '', detail] = /^([a-z-]+)(?:: (.*))?$/s.exec(miss) ?? []
   const common = lookUp(MISSES, code)
   const text = common && { ...common, ...(tool && lookUp(TOOL_REASONS[tool].misses, code)) }
@@ -151,11 +149,8 @@ export function describeMiss(
 
 /** Why a job was not served from the cache, and what to expect; undefined for a cache hit or an unknown code. */
 export function missOfJob(
-  job: Pick<
-    LastCall,
-    'subject' | 'miss' | 'link' | 'cache' | 'exitCode' | 'reason' | 'isCached' | 'uncached' | 'change' | 'isTemporary'
-  >,
-): ReturnType<typeof describeMiss> {
+  job: Ending & Pick<LastCall, 'subject' | 'miss' | 'link' | 'cache' | 'isCached' | 'change' | 'isTemporary'>,
+): Explained | undefined {
   const uncached = job.uncached && describeUncached(job.uncached)
   if (job.miss === null) return uncached ?? (job.link && job.cache === null ? UNCACHED_LINK : undefined)
   const general = describeMiss(job.miss, parseSubject(job.subject).tool)
@@ -179,7 +174,7 @@ export function missOfJob(
 /** Why a job ran locally, missed the cache and is not shared. If one remedy is an action, no other says that none is needed. */
 export function reasonsOfJob(job: LastCall) {
   const { reason, subject, sharing, miss } = job
-  const why = reason === null ? undefined : localReason(reason, causeText(job), parseSubject(subject).tool)
+  const why = whyLocal(job)
   // The remedy for another language is `--cache-commands`, which this build already has.
   const isFollowed = reason === 'unknown-language' && job.uncached?.reason === 'other-command'
   const local = why && isFollowed ? { ...why, remedy: NO_ACTION } : why
@@ -204,12 +199,10 @@ const WILL_HIT = 'No action needed: the same call on the same files in this dire
 const BY_PREPROCESSED_TEXT = 'It is cached by its preprocessed text, so each hit costs one run of the preprocessor.'
 const MAY_MISS = 'Its result is not in this machine’s cache, so the next build may run it again.'
 
+type Ending = Pick<JobStatus, 'reason' | 'exitCode' | 'uncached'>
+
 /** When the launcher execs the compiler, the exit code is unknown; a remote failure or a missing output is then the evidence. */
-export function hasFailed({
-  reason,
-  exitCode = null,
-  uncached,
-}: Pick<JobStatus, 'reason' | 'exitCode' | 'uncached'>): boolean {
+export function hasFailed({ reason, exitCode = null, uncached }: Ending): boolean {
   return exitCode === null ? reason === 'remote-failed' || uncached?.reason === 'failed' : exitCode !== 0
 }
 
@@ -218,7 +211,7 @@ function lookUp<T>(table: Readonly<Record<string, T>>, name: string): T | undefi
 }
 
 /** Whether to mark a job as failed. For a configure test, cached or not, failing is an ordinary answer. */
-export function showsAsFailed(job: Pick<JobStatus, 'reason' | 'exitCode' | 'uncached' | 'compile' | 'cache'>): boolean {
+export function showsAsFailed(job: Ending & Pick<JobStatus, 'compile' | 'cache'>): boolean {
   const isProbe = job.reason === 'configure-test' || (job.cache !== null && !job.compile)
   return hasFailed(job) && !isProbe
 }

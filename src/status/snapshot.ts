@@ -1,7 +1,7 @@
-import type { CountedCause, LocalReason } from '../action/local-reason.ts'
 import { added, counts, fields, flag, list, nullable, number, type Shaped, text, word } from '../base/data/shape.ts'
 import { PEERS_MAX, TOOLCHAINS_MAX } from '../base/limits/limits.ts'
-import { isSharingAdvice, type SharingAdvice } from '../cache/miss-reason.ts'
+import { isSharingAdvice } from '../cache/miss-reason.ts'
+import type { JobTotals } from '../execution/calls/job-log.ts'
 import type { NodeDescription } from '../protocols/announcement.ts'
 import { isLostList } from './lost-listing.ts'
 
@@ -153,23 +153,8 @@ export const isBuildSummary = fields({
 export type BuildSummary = Shaped<typeof isBuildSummary>
 
 /** What a node knows about itself that is not in its announcement. */
-export type NodeFacts = Pick<
-  NodeStatus,
-  | 'id'
-  | 'version'
-  | 'pid'
-  | 'home'
-  | 'startedAt'
-  | 'port'
-  | 'httpHost'
-  | 'mdns'
-  | 'sandboxMissing'
-  | 'leavesWhenIdle'
-  | 'failing'
-  | 'unsafe'
-  | 'pausedUntil'
-  | 'sharesCores'
->
+export type NodeFacts = Omit<NodeStatus, 'name' | 'slots' | 'running' | 'queued' | 'httpPort' | 'unavailable' | OfMesh>
+type OfMesh = 'meshOpen' | 'coordinator' | 'peers' | 'meshSlots'
 
 /** One node and its announcement. */
 export interface SeenNode {
@@ -251,50 +236,17 @@ export function meshStatus({ id, version }: Pick<NodeFacts, 'id' | 'version'>, m
   }
 }
 
-/** The part of a job log's totals that a summary is made from. */
-export interface BuildTotals {
-  readonly compiles: number
-  readonly compilesCached: number
-  readonly ahead: number
-  readonly compatible?: number
-  readonly links?: number
-  readonly linksCached?: number
-  readonly startedEarly?: number
-  readonly serialLtoMs?: number
-  readonly compilesByCause?: ReadonlyMap<CountedCause, number>
-  readonly needsOptIn?: boolean
-  readonly sharing?: SharingAdvice
-  readonly probes: number
-  readonly probesCached: number
-  readonly compilesByPeer: ReadonlyMap<string, number>
-  readonly compilesByReason: ReadonlyMap<LocalReason, number>
-  readonly byReason?: ReadonlyMap<LocalReason, number>
-}
-
 /**
  * The summary that `hgbuild` prints; all zeros for an unknown build. Every compile is in exactly one of `cached`,
  * `byPlace` and `localReasons`.
  */
-export function buildSummary(totals: BuildTotals | undefined, ms: number): BuildSummary {
+export function buildSummary(totals: JobTotals | undefined, ms: number): BuildSummary {
   if (totals === undefined) return { compiles: 0, cached: 0, byPlace: {}, localReasons: {}, ms: Math.round(ms) }
-  const {
-    compiles,
-    compilesCached,
-    ahead,
-    compatible = 0,
-    links = 0,
-    linksCached = 0,
-    serialLtoMs,
-    needsOptIn,
-    probes,
-    probesCached,
-    compilesByPeer,
-    compilesByReason,
-  } = totals
-  const unsplit = totals.byReason?.get('several-sources')
+  const { ahead, compatible, links, linksCached, serialLtoMs, needsOptIn, probes, probesCached } = totals
+  const unsplit = totals.byReason.get('several-sources')
   return {
-    compiles,
-    cached: compilesCached,
+    compiles: totals.compiles,
+    cached: totals.compilesCached,
     ...(ahead > 0 && { ahead }),
     ...(compatible > 0 && { compatible }),
     ...(links > 0 && { links, linksCached }),
@@ -302,11 +254,11 @@ export function buildSummary(totals: BuildTotals | undefined, ms: number): Build
     ...(unsplit && { unsplit }),
     ...(serialLtoMs !== undefined && { serialLtoMs }),
     ...(totals.startedEarly && { startedEarly: totals.startedEarly }),
-    ...(totals.compilesByCause?.size && { localCauses: Object.fromEntries(totals.compilesByCause) }),
+    ...(totals.compilesByCause.size > 0 && { localCauses: Object.fromEntries(totals.compilesByCause) }),
     ...(totals.sharing && { sharing: totals.sharing }),
     ...(needsOptIn && { needsOptIn }),
-    byPlace: Object.fromEntries(compilesByPeer),
-    localReasons: Object.fromEntries(compilesByReason),
+    byPlace: Object.fromEntries(totals.compilesByPeer),
+    localReasons: Object.fromEntries(totals.compilesByReason),
     ms: Math.round(ms),
   }
 }

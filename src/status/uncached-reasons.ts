@@ -3,7 +3,7 @@ import type { ToolName } from '../base/programs/tool-names.ts'
 import type { ReasonWithCause, UncachedReason } from '../cache/uncached.ts'
 import { TOOL_REASONS } from '../tools/reasons.ts'
 
-type Explained = Pick<ReasonText, 'why' | 'remedy'>
+export type Explained = Pick<ReasonText, 'why' | 'remedy'>
 
 const NEXT_TIME = 'No action needed, unless that happens in every build.'
 

@@ -21,6 +21,8 @@ interface Facts extends Findings {
   /** The slots that the build could use, with its own cores. */
   readonly slots: number
   readonly ownSlots: number
+  /** The share of the build's time of the compiles that were not cached. */
+  readonly compiledMs: number
   /** The most that parallel work can save, since the longest compile remains. */
   readonly parallelGainMs: number
 }
@@ -33,12 +35,9 @@ export function bestChange(findings: Findings): Change | null {
   const { machines, timeline } = findings
   const slots = sumOf(machines, ({ obstacle, freeSlots }) => (obstacle === null ? freeSlots : 0))
   const longestMs = largest(timeline.compiled, ({ runMs }) => runMs)?.runMs ?? 0
-  const facts = {
-    ...findings,
-    slots,
-    ownSlots: machines[0]?.freeSlots ?? 1,
-    parallelGainMs: sumOf(timeline.compiled, ({ shareMs }) => shareMs) - longestMs,
-  }
+  const compiledMs = sumOf(timeline.compiled, ({ shareMs }) => shareMs)
+  const ownSlots = machines[0]?.freeSlots ?? 1
+  const facts = { ...findings, slots, ownSlots, compiledMs, parallelGainMs: compiledMs - longestMs }
   const isWorthwhile = ({ gainMs }: Change) => gainMs >= Math.max(GAIN_MIN.ms, GAIN_MIN.share * timeline.wallMs)
   const unused = unusedMachines(facts).filter(isWorthwhile)
   const changes = [
@@ -101,29 +100,19 @@ function otherCommands(facts: Facts): readonly Change[] {
   const { from = 0, to = 0 } = largest(gaps, (gap) => gap.to - gap.from) ?? {}
   // A query or a configure test is named after its compiler, which tells nothing about the place in the build.
   const named = calls.filter(({ call }) => call.compile || call.link)
-  const next = largest(
-    named.filter((each) => each.from >= to),
-    (each) => -each.from,
-  )
+  const later = named.filter((each) => each.from >= to)
+  const next = largest(later, (each) => -each.from)
   const previous = largest(named, (each) => each.to)
   const where = next ? `, before ${next.call.subject}` : previous ? `, after ${previous.call.subject}` : ''
   const why = `the build waited for commands other than compilers; the longest wait was ${seconds(to - from)}${where}`
-  return [
-    {
-      ...change,
-      why,
-      remedy: suggestion ?? CHANGE_ADVICE['faster-steps'],
-    },
-  ]
+  return [{ ...change, why, remedy: suggestion ?? CHANGE_ADVICE['faster-steps'] }]
 }
 
 function slowLinks(facts: Facts): readonly Change[] {
   const { time, calls } = facts.timeline
   const { cores } = facts.build.self
-  const link = largest(
-    calls.filter(({ part }) => part === 'linksMs'),
-    ({ shareMs }) => shareMs,
-  )
+  const links = calls.filter(({ part }) => part === 'linksMs')
+  const link = largest(links, ({ shareMs }) => shareMs)
   if (link === undefined) return []
   const why = `the build waited for links, above all ${seconds(link.shareMs)} for ${link.call.subject}`
   const faster = CHANGE_ADVICE['faster-linker']
@@ -142,14 +131,7 @@ function longCompile({ timeline: { compiled }, slots }: Facts): readonly Change[
   const { compileMs = longest.runMs } = longest.call.phases
   const gainMs = Math.min(longest.aloneMs, Math.min(compileMs, longest.runMs) - typicalMs) * (1 - 1 / slots)
   const why = `the build waited ${seconds(longest.aloneMs)} for ${longest.call.subject} alone`
-  return [
-    {
-      code: 'long-compile',
-      gainMs,
-      why,
-      remedy: CHANGE_ADVICE['split-source'],
-    },
-  ]
+  return [{ code: 'long-compile', gainMs, why, remedy: CHANGE_ADVICE['split-source'] }]
 }
 
 /** Counts the slots that were idle while the build ran all the jobs that it may, and had more to come. */
@@ -159,21 +141,14 @@ function fewJobs(facts: Facts): readonly Change[] {
   const jobs = jobLimit(facts)
   const lastAt = largest(compiled, ({ from }) => from)?.from ?? 0
   const boundMs = sumOf(local, ({ code, shareMs }) => (code === 'peers-busy' ? 0 : shareMs))
-  const boundShare =
-    boundMs /
-    Math.max(
-      1,
-      sumOf(compiled, ({ shareMs }) => shareMs),
-    )
+  const boundShare = boundMs / Math.max(1, facts.compiledMs)
   const usable = Math.min(compiled.length, boundShare * ownSlots + (1 - boundShare) * slots)
   if (jobs >= usable || hasLeftGuesses(build)) return []
   const limited = periods.filter(({ part, awaited, from }) => part === 'compilesMs' && awaited >= jobs && from < lastAt)
   const idleMs = sumOf(limited, ({ ms, running, awaited }) => ms * Math.max(0, 1 - Math.max(running, awaited) / usable))
   const all = sumOf(machines, (machine) => (machine.obstacle === null ? machine.slots : 0))
   const why = `the build asked for ${compiles(jobs)} at a time, although ${all} could run`
-  const remedy = TAKES_JOBS.test(programOf(build))
-    ? CHANGE_ADVICE['more-jobs'](String(all))
-    : CHANGE_ADVICE['inner-jobs'](String(all))
+  const remedy = CHANGE_ADVICE[TAKES_JOBS.test(programOf(build)) ? 'more-jobs' : 'inner-jobs'](String(all))
   return [{ code: 'few-jobs', gainMs: Math.min(idleMs, parallelGainMs), why, remedy }]
 }
 
@@ -222,10 +197,8 @@ function unusedMachines(facts: Facts): readonly Change[] {
     const unused = facts.machines.filter(({ obstacle }) => obstacle === code)
     if (remedy === undefined || unused.length === 0) return []
     const who = unused.length > 2 ? `${unused.length} machines` : unused.map(({ name }) => name).join(' and ')
-    const gainMs = gainOfSlots(
-      facts,
-      sumOf(unused, ({ freeSlots }) => freeSlots),
-    )
+    const added = sumOf(unused, ({ freeSlots }) => freeSlots)
+    const gainMs = gainOfSlots(facts, added)
     return { code: 'unused-machines', gainMs, why: `${ENOUGH_WORK}, while ${who} ${what}`, remedy }
   })
 }
@@ -241,14 +214,12 @@ function moreMachines(facts: Facts): readonly Change[] {
 const LACK_OF_PEERS = /^(?:no-.*peers|no-toolchain|toolchain-in-transit|peers-busy|peers-lost|overdue)$/
 
 /** More slots shorten only the time in which all were busy with compiles that may run elsewhere. */
-function gainOfSlots({ timeline, local, slots, parallelGainMs }: Facts, added: number): number {
+function gainOfSlots({ timeline, local, slots, compiledMs, parallelGainMs }: Facts, added: number): number {
   const more = Math.max(0, Math.min(added, timeline.compiled.length - slots))
   const isFull = ({ part, awaited, running }: Timeline['periods'][number]) =>
     part === 'compilesMs' && Math.max(awaited, running) >= BUSY_SHARE * slots
   const fullMs = sumOf(timeline.periods.filter(isFull), ({ ms }) => ms)
-  const movableMs =
-    sumOf(timeline.compiled, ({ shareMs }) => shareMs) -
-    sumOf(local, ({ code, shareMs }) => (LACK_OF_PEERS.test(code) ? 0 : shareMs))
+  const movableMs = compiledMs - sumOf(local, ({ code, shareMs }) => (LACK_OF_PEERS.test(code) ? 0 : shareMs))
   return Math.min(parallelGainMs, (Math.min(fullMs, movableMs) * more) / (slots + more))
 }
 

@@ -1,8 +1,8 @@
 import { bestChange } from './changes.ts'
-import type { Explanation, ReasonGroup } from './explanation.ts'
+import type { Explanation } from './explanation.ts'
 import { lookAheadOf } from './look-ahead.ts'
 import { machinesOf } from './machines.ts'
-import { localGroups, missGroups } from './reason-groups.ts'
+import { localGroups, missGroups, type TimedGroup } from './reason-groups.ts'
 import type { RecordedBuild } from './recorded-build.ts'
 import { timelineOf } from './timeline.ts'
 
@@ -11,13 +11,7 @@ export function explainBuild(build: RecordedBuild): Explanation {
   const timeline = timelineOf(build)
   const [local, misses] = [localGroups(timeline), missGroups(timeline)]
   const machines = machinesOf(build, timeline, local)
-  const shown = ({ code, count, why, remedy, causes }: ReasonGroup) => ({
-    code,
-    count,
-    why,
-    remedy,
-    ...(causes && { causes }),
-  })
+  const shown = ({ shareMs: _shareMs, longestMs: _longestMs, ...group }: TimedGroup) => group
   const lookAhead = lookAheadOf(build, timeline)
   return {
     time: timeline.time,

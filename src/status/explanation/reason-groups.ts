@@ -1,7 +1,7 @@
 import { causeText } from '../../action/preload-cause.ts'
 import { parseSubject } from '../../base/programs/tool-names.ts'
-import { describeMiss, hasFailed, localReason } from '../reasons.ts'
-import { describeUncached } from '../uncached-reasons.ts'
+import { describeMiss, hasFailed, whyLocal } from '../reasons.ts'
+import { describeUncached, type Explained } from '../uncached-reasons.ts'
 import { CAUSES_MAX, type ReasonGroup } from './explanation.ts'
 import type { RecordedCall } from './recorded-build.ts'
 import { largest, sumOf, type TimedCall, type Timeline } from './timeline.ts'
@@ -14,11 +14,7 @@ export interface TimedGroup extends ReasonGroup {
 
 /** Why compiles ran locally, the most frequent reason first. */
 export function localGroups({ compiled }: Timeline): readonly TimedGroup[] {
-  return grouped(
-    compiled,
-    (call) => call.reason && `${call.reason}:${causeText(call) ?? ''}`,
-    (call) => localReason(call.reason ?? '', causeText(call), parseSubject(call.subject).tool),
-  )
+  return grouped(compiled, (call) => call.reason && `${call.reason}:${causeText(call) ?? ''}`, whyLocal)
 }
 
 /**
@@ -27,25 +23,15 @@ export function localGroups({ compiled }: Timeline): readonly TimedGroup[] {
  */
 const INFERRED_PER_SAMPLE_MAX = 128
 
-const NO_LOOKUP = {
-  why: 'it was not looked up',
-  remedy: '`hg why FILE` explains a single compile.',
-}
+const NO_LOOKUP = { why: 'it was not looked up', remedy: '`hg why FILE` explains a single compile.' }
 
 /** Such a compile will miss next time too, so this reason comes before that of its miss. */
-function whyUncached(call: RecordedCall): Pick<ReasonGroup, 'why' | 'remedy'> | undefined {
-  const { uncached, miss, reason, subject } = call
-  const local =
-    uncached?.reason === 'untouched'
-      ? localReason(reason ?? '', causeText(call), parseSubject(subject).tool)
-      : undefined
-  const text = local ?? (uncached && describeUncached(uncached))
-  return (
-    text && {
-      ...text,
-      why: `${miss === null ? 'it was not looked up' : 'its result was not stored'}, because ${text.why}`,
-    }
-  )
+function whyUncached(call: RecordedCall): Explained | undefined {
+  const { uncached, miss } = call
+  const text =
+    (uncached?.reason === 'untouched' ? whyLocal(call) : undefined) ?? (uncached && describeUncached(uncached))
+  const what = miss === null ? 'it was not looked up' : 'its result was not stored'
+  return text && { ...text, why: `${what}, because ${text.why}` }
 }
 
 /** Why compiles missed the cache. Those that failed are left out, because nothing would make them hits. */
@@ -78,7 +64,7 @@ export function missGroups({ compiled }: Timeline): readonly TimedGroup[] {
 function grouped(
   calls: readonly TimedCall[],
   reasonOf: (call: RecordedCall) => string | null,
-  describe: (call: RecordedCall) => Pick<ReasonGroup, 'why' | 'remedy'> | undefined,
+  describe: (call: RecordedCall) => Explained | undefined,
 ): readonly TimedGroup[] {
   const byCode = Map.groupBy(calls, ({ call }) => reasonOf(call)?.split(':', 1)[0])
   const groups = [...byCode].flatMap(([code, members]) => {

@@ -58,10 +58,7 @@ export class BuildRecorder {
     // A build that succeeds may have renamed the output at once.
     const ending = build !== undefined && leftNoOutput(record, called) ? this.#exitCodes.get(build) : undefined
     const unstored = ending?.promise.then((exitCode) => (exitCode ? ({ reason: 'failed' } as const) : called.unstored))
-    this.#components.history.add(
-      build === record.build ? record : { ...record, build },
-      unstored ? { ...called, unstored } : called,
-    )
+    this.#components.history.add({ ...record, build }, unstored ? { ...called, unstored } : called)
   }
 
   end(id: string, exitCode: number | null, facts: Omit<BuildEnd, 'peers'> = {}): void {
@@ -80,14 +77,8 @@ export class BuildRecorder {
   ): Explanation | undefined {
     const { history, self } = this.#components
     if (endedAt === null) return undefined
-    return explainBuild({
-      command,
-      startedAt,
-      endedAt,
-      self,
-      commands: history.commands.of(id),
-      ...source.recorded(id),
-    })
+    const commands = history.commands.of(id)
+    return explainBuild({ command, startedAt, endedAt, self, commands, ...source.recorded(id) })
   }
 
   /** Explains the build with this number, or else the last one that had work to do. */

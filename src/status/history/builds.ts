@@ -48,6 +48,21 @@ export function resultOf({ endedAt, exitCode, endUnknown }: BuildStatus): keyof 
   return exitCode === 0 ? 'ok' : 'failed'
 }
 
+/**
+ * Estimates the time saved: the single-core cost of all calls, divided by the local cores, minus the build's duration.
+ * Local calls are measured in wall time, which grows when they share cores, so the estimate is limited to the share of
+ * the calls that peers or the cache took over. Undefined if nothing was saved.
+ */
+export function savedMs(
+  build: Pick<BuildStatus, 'costMs' | 'savedCpuMs' | 'startedAt' | 'endedAt'>,
+  cores: number,
+): number | undefined {
+  const { costMs, savedCpuMs = 0, startedAt, endedAt } = build
+  if (endedAt === null || cores < 1) return undefined
+  const saved = Math.min(costMs / cores - (endedAt - startedAt), savedCpuMs / cores)
+  return saved > 0 ? saved : undefined
+}
+
 export const BUILDS_LISTED_MAX = 1_000
 
 /** A build as `hg builds` lists it. Its number counts the builds of its own node. */

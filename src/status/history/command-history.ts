@@ -76,15 +76,8 @@ export class CommandHistory {
   }
 }
 
-function toRecorded({
-  count,
-  cached,
-  cpuMs,
-  savedCpuMs,
-  uncached,
-  hasPrivate,
-  folders,
-}: CommandTotals): RecordedCommands {
+function toRecorded(totals: CommandTotals): RecordedCommands {
+  const { count, cached, cpuMs, savedCpuMs, uncached, hasPrivate, folders } = totals
   return {
     count,
     cached,

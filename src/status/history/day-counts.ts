@@ -12,12 +12,10 @@ export function dayOf(wallTime: number): string {
   return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())}`
 }
 
+/** The counters that these calls add to. */
 export function countsOf(records: readonly JobRecord[]): readonly DayCount[] {
-  const counts = new Map<string, number>()
-  const count = (...key: readonly [day: string, kind: string, name: string]) => {
-    const text = key.join('\0')
-    counts.set(text, (counts.get(text) ?? 0) + 1)
-  }
+  const counts: DayCount[] = []
+  const count = (day: string, kind: string, name: string) => counts.push([day, kind, name, 1])
   for (const { startedAt, compile, link, place, miss, repeated, notRepeated } of records) {
     const day = dayOf(startedAt)
     count(day, 'calls', '')
@@ -32,20 +30,17 @@ export function countsOf(records: readonly JobRecord[]): readonly DayCount[] {
     if (place.at === 'local') count(day, 'reason', place.reason)
     else count(day, place.at, place.name.replaceAll('\0', ''))
   }
-  return [...counts].map(([key, number]) => {
-    const [day = '', kind = '', name = ''] = key.split('\0')
-    return [day, kind, name, number]
-  })
+  return summed(counts)
 }
 
 export type Amount = readonly [kind: string, name: string, amount: number]
 
 /** One rounded sum for each counter that has grown. */
-export function summed(amounts: readonly Amount[]): readonly Amount[] {
-  const sums = new Map<string, Amount>()
-  for (const [kind, name, amount] of amounts) {
-    const key = `${kind} ${name}`
-    if (amount >= 0.5) sums.set(key, [kind, name, (sums.get(key)?.[2] ?? 0) + Math.round(amount)])
+export function summed(counts: readonly DayCount[]): readonly DayCount[] {
+  const sums = new Map<string, DayCount>()
+  for (const [day, kind, name, amount] of counts) {
+    const key = `${day} ${kind} ${name}`
+    if (amount >= 0.5) sums.set(key, [day, kind, name, (sums.get(key)?.[3] ?? 0) + Math.round(amount)])
   }
   return [...sums.values()]
 }

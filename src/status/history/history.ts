@@ -1,3 +1,4 @@
+import type { SQLInputValue } from 'node:sqlite'
 import { repeat } from '../../base/async/repeat.ts'
 import type { Clock } from '../../base/clock.ts'
 import { lruCache } from '../../base/collections/lru-cache.ts'
@@ -14,8 +15,8 @@ import type { AheadTotals } from '../../look-ahead/ahead/made-results.ts'
 import { isWatchedPeers, type RecordedBuild } from '../explanation/recorded-build.ts'
 import { isJobStatus, type JobStatus, type Stats } from '../job-listing.ts'
 import type { ProducedObject } from '../verification.ts'
-import { type BuildSums, BuildSumsCache, selectSums } from './build-sums.ts'
-import { type BuildStatus, expectedOf, isBuildStatus, type NumberedBuild } from './builds.ts'
+import { BuildSums } from './build-sums.ts'
+import { type BuildStatus, expectedOf, isBuildStatus, type NumberedBuild, savedMs } from './builds.ts'
 import { CommandHistory } from './command-history.ts'
 import { type Amount, countsOf, dayOf, statsOf, summed } from './day-counts.ts'
 import { type HeaderChanges, selectHeaderChanges } from './header-changes.ts'
@@ -26,7 +27,6 @@ import { selectLastBuild } from './last-build.ts'
 import { selectLastJob } from './last-job.ts'
 import { selectProduced } from './produced-objects.ts'
 import { pruneHistory } from './prune-history.ts'
-import { savedMs } from './saved-time.ts'
 
 export interface HistoryComponents {
   readonly clock: Clock
@@ -70,7 +70,7 @@ export class History {
   readonly commands: CommandHistory
   readonly #components: HistoryComponents
   readonly #tables: Tables
-  readonly #sums = new BuildSumsCache()
+  readonly #sums: BuildSums
   readonly #compilesLeft = lruCache<string, () => number | undefined>(GUESSED_BUILDS_MAX)
   #unwritten: QueuedJob[] = []
   /** Amounts that are yet to be added to today's counts. */
@@ -81,6 +81,7 @@ export class History {
   constructor(components: HistoryComponents) {
     this.#components = components
     this.#tables = components.database
+    this.#sums = new BuildSums(components.database)
     this.folders = new JobFolders(components.database)
     this.commands = new CommandHistory(components.database)
   }
@@ -88,12 +89,8 @@ export class History {
   start(): void {
     const { clock } = this.#components
     // Close the builds that were still running when a previous node was killed.
-    this.#transaction(() => {
-      this.#tables
-        .get(`UPDATE builds SET ended_at = max(started_at,
-        coalesce((SELECT max(ended_at) FROM jobs WHERE build = builds.id), 0)) WHERE ended_at IS NULL`)
-        .run()
-    })
+    this.#change(`UPDATE builds SET ended_at = max(started_at,
+      coalesce((SELECT max(ended_at) FROM jobs WHERE build = builds.id), 0)) WHERE ended_at IS NULL`)
     const { signal: stopping } = this.#stopping
     this.#loops = [
       repeat(clock, { everyMs: HISTORY_WRITE_MS, stopping }, () => this.write()),
@@ -123,9 +120,7 @@ export class History {
     const { id } = job
     job.record = { ...job.record, uncached }
     if (id === undefined || this.#stopping.signal.aborted) return
-    this.#transaction(() => {
-      this.#tables.get('UPDATE jobs SET uncached = ? WHERE id = ?').run(JSON.stringify(uncached), id)
-    })
+    this.#change('UPDATE jobs SET uncached = ? WHERE id = ?', JSON.stringify(uncached), id)
   }
 
   /** Adds to the ahead-of-time totals. */
@@ -153,8 +148,7 @@ export class History {
       const counts = countsOf(jobs.map(({ record }) => record))
       const count = this.#tables.get(`INSERT INTO days VALUES (?, ?, ?, ?)
         ON CONFLICT (day, kind, name) DO UPDATE SET count = count + excluded.count`)
-      for (const [day, kind, name, number] of counts) count.run(day, kind, name, number)
-      for (const [kind, name, number] of summed(amounts)) count.run(today, kind, name, number)
+      for (const each of [...counts, ...summed(amounts.map((amount) => [today, ...amount]))]) count.run(...each)
     })
     if (isWritten) for (const { record, called } of jobs) this.#sums.add(record, called.costMs)
   }
@@ -167,11 +161,13 @@ export class History {
   beginBuild({ id, command, cwd, compilesLeft }: BuildBeginning, startedAt?: number): void {
     this.#compilesLeft.set(id, compilesLeft)
     const now = startedAt ?? this.#components.clock.wallTime()
-    this.#transaction(() => {
-      this.#tables
-        .get('INSERT OR IGNORE INTO builds (id, command, cwd, started_at) VALUES (?, ?, ?, ?)')
-        .run(id, command, cwd, now)
-    })
+    this.#change(
+      'INSERT OR IGNORE INTO builds (id, command, cwd, started_at) VALUES (?, ?, ?, ?)',
+      id,
+      command,
+      cwd,
+      now,
+    )
   }
 
   /** A command that could not be started, such as a mistyped one, is forgotten. */
@@ -179,12 +175,10 @@ export class History {
     const now = endedAt ?? this.#components.clock.wallTime()
     this.#compilesLeft.delete(id)
     const wasNotRun = (exitCode === 126 || exitCode === 127) && this.jobsOf(id, 1).length === 0
-    this.#transaction(() => {
-      if (wasNotRun) this.#tables.get('DELETE FROM builds WHERE id = ?').run(id)
-      this.#tables
-        .get('UPDATE builds SET ended_at = ?, exit_code = ?, peers = coalesce(?, peers), look_ahead = ? WHERE id = ?')
-        .run(now, exitCode, peers === undefined ? null : JSON.stringify(peers), lookAhead ?? null, id)
-    })
+    if (wasNotRun) this.#change('DELETE FROM builds WHERE id = ?', id)
+    const update =
+      'UPDATE builds SET ended_at = ?, exit_code = ?, peers = coalesce(?, peers), look_ahead = ? WHERE id = ?'
+    this.#change(update, now, exitCode, peers === undefined ? null : JSON.stringify(peers), lookAhead ?? null, id)
     this.commands.buildEnded(id)
   }
 
@@ -200,8 +194,7 @@ export class History {
 
   /** The latest `max` builds, oldest first. */
   numberedBuilds(max: number): readonly NumberedBuild[] {
-    this.write()
-    const rows = this.#tables.all('SELECT rowid AS number, * FROM builds ORDER BY rowid DESC LIMIT ?', max).toReversed()
+    const rows = this.#select('SELECT rowid AS number, * FROM builds ORDER BY rowid DESC LIMIT ?', max).toReversed()
     return this.#builds(rows).map((build, at) => ({ number: Number(rows[at]?.['number']), ...build }))
   }
 
@@ -212,8 +205,7 @@ export class History {
 
   /** What is needed to explain a build. */
   recorded(build: string): Pick<RecordedBuild, 'calls' | 'peers' | 'previousMisses' | 'lookAhead' | 'hasStopped'> {
-    this.write()
-    const [row] = this.#tables.all('SELECT peers, look_ahead, exit_code FROM builds WHERE id = ?', build)
+    const [row] = this.#select('SELECT peers, look_ahead, exit_code FROM builds WHERE id = ?', build)
     const rows = this.#tables.all('SELECT * FROM jobs WHERE build = ?', build)
     const calls = this.#jobs(rows).map((job, index) => toRecordedCall(job, rows[index] ?? {}))
     const previous = this.#tables.all(
@@ -230,50 +222,33 @@ export class History {
 
   /** The builds that were running at or after `since`, newest first. */
   builds(since: number, max: number): readonly BuildStatus[] {
-    this.write()
-    const rows = this.#tables.all(
-      `SELECT * FROM builds WHERE started_at >= ? OR ended_at >= ? OR ended_at IS NULL ORDER BY started_at DESC LIMIT ?`,
-      since,
-      since,
-      max,
-    )
-    return this.#builds(rows)
+    const query =
+      'SELECT * FROM builds WHERE started_at >= ?1 OR ended_at >= ?1 OR ended_at IS NULL ORDER BY started_at DESC LIMIT ?2'
+    return this.#builds(this.#select(query, since, max))
   }
 
   build(id: string): BuildStatus | undefined {
-    this.write()
-    return this.#builds(this.#tables.all('SELECT * FROM builds WHERE id = ?', id))[0]
+    return this.#builds(this.#select('SELECT * FROM builds WHERE id = ?', id))[0]
   }
 
   /** All calls of a build, in the order in which they ended. */
   jobsOf(build: string, max: number): readonly JobStatus[] {
-    this.write()
-    return this.#jobs(this.#tables.all('SELECT * FROM jobs WHERE build = ? ORDER BY id LIMIT ?', build, max))
+    return this.#jobs(this.#select('SELECT * FROM jobs WHERE build = ? ORDER BY id LIMIT ?', build, max))
   }
 
   /** The latest `max` jobs that ended after `since` and have an id above `after`, oldest first. */
   jobsSince(since: number, max: number, after = 0): readonly JobStatus[] {
-    this.write()
     // The live feed polls every second for a few new jobs; `+ended_at` makes SQLite search by id instead.
     const rows =
       after > 0
-        ? this.#tables.all(
-            'SELECT * FROM jobs WHERE id > ? AND +ended_at > ? ORDER BY id DESC LIMIT ?',
-            after,
-            since,
-            max,
-          )
-        : this.#tables.all('SELECT * FROM jobs WHERE ended_at > ? ORDER BY ended_at DESC LIMIT ?', since, max)
+        ? this.#select('SELECT * FROM jobs WHERE id > ? AND +ended_at > ? ORDER BY id DESC LIMIT ?', after, since, max)
+        : this.#select('SELECT * FROM jobs WHERE ended_at > ? ORDER BY ended_at DESC LIMIT ?', since, max)
     return this.#jobs(rows).toReversed()
   }
 
   /** One job by its id, with its command line unless that has been pruned. */
   job(id: number): (CalledCommand & { readonly job: JobStatus }) | undefined {
-    this.write()
-    const [row] = this.#tables.all(
-      'SELECT jobs.*, cwd, words FROM jobs LEFT JOIN commands ON job = id WHERE id = ?',
-      id,
-    )
+    const [row] = this.#select('SELECT jobs.*, cwd, words FROM jobs LEFT JOIN commands ON job = id WHERE id = ?', id)
     const job = row && this.#jobs([row])[0]
     if (row === undefined || job === undefined) return undefined
     const words = nulSeparated(row['words'])
@@ -282,8 +257,7 @@ export class History {
 
   /** Whether a build has a private job. Undefined if none of its jobs is recorded. */
   hasPrivateJob(build: string): boolean | undefined {
-    this.write()
-    const [row] = this.#tables.all('SELECT private FROM jobs WHERE build = ? ORDER BY private DESC LIMIT 1', build)
+    const [row] = this.#select('SELECT private FROM jobs WHERE build = ? ORDER BY private DESC LIMIT 1', build)
     return row && row['private'] !== 0
   }
 
@@ -297,17 +271,13 @@ export class History {
 
   /** The command lines of a build's compiles. */
   commandsOf(build: string): readonly CalledCommand[] {
-    this.write()
-    const rows = this.#tables.all(
+    const rows = this.#select(
       'SELECT cwd, words, subject FROM jobs JOIN commands ON job = id WHERE build = ? AND compile ORDER BY id',
       build,
     )
-    const compiles = rows.filter(({ subject }) => parseSubject(String(subject)).tool === DEFAULT_TOOL)
-    return compiles.map(({ cwd, words, subject }) => ({
-      cwd: String(cwd),
-      words: nulSeparated(words),
-      source: String(subject),
-    }))
+    return rows
+      .map(({ cwd, words, subject }) => ({ cwd: String(cwd), words: nulSeparated(words), source: String(subject) }))
+      .filter(({ source }) => parseSubject(source).tool === DEFAULT_TOOL)
   }
 
   /** The objects that builds got from the machine with this id or name, directly or through the cache. */
@@ -318,12 +288,21 @@ export class History {
 
   /** The totals from the day `from` (`2026-12-18`) onwards; by default, of all days. */
   stats(from = ''): Stats {
-    this.write()
-    const rows = this.#tables.all(
+    const rows = this.#select(
       'SELECT kind, name, sum(count) AS count FROM days WHERE day >= ? GROUP BY kind, name',
       from,
     )
     return statsOf(rows.map(({ kind, name, count }) => [String(kind), String(name), Number(count)]))
+  }
+
+  /** Queries the tables, including what was still queued. */
+  #select(query: string, ...values: SQLInputValue[]): readonly Row[] {
+    this.write()
+    return this.#tables.all(query, ...values)
+  }
+
+  #change(statement: string, ...values: SQLInputValue[]): void {
+    this.#transaction(() => this.#tables.get(statement).run(...values))
   }
 
   #jobs(rows: readonly Row[]): readonly JobStatus[] {
@@ -335,7 +314,7 @@ export class History {
   }
 
   #build({ id, command, cwd, started_at, ended_at, exit_code, peers }: Row): BuildStatus {
-    const { helpedMs, ...sums } = this.#sumsOf(String(id))
+    const sums = this.#sums.of(String(id))
     const times = { startedAt: Number(started_at), endedAt: numberOrNull(ended_at) }
     // A node that sees a build end records its machines.
     const endUnknown = ended_at !== null && exit_code === null && peers === null
@@ -348,29 +327,19 @@ export class History {
       exitCode: numberOrNull(exit_code),
       ...(endUnknown && { endUnknown }),
       ...sums,
-      savedCpuMs: helpedMs,
-      savedMs: endUnknown ? null : (savedMs({ ...times, ...sums, helpedMs }, this.#components.cores) ?? null),
+      savedMs: endUnknown ? null : (savedMs({ ...times, ...sums }, this.#components.cores) ?? null),
       expected: ended_at === null ? this.#expected(String(command), String(cwd), sums.compiles) : null,
       ...(left !== undefined && { listed: sums.compiles + left }),
     }
   }
 
   #expected(command: string, cwd: string, compiles: number): BuildStatus['expected'] {
+    const query =
+      'SELECT id, command, ended_at - started_at AS ms FROM builds WHERE cwd = ? AND exit_code = 0 ORDER BY started_at DESC LIMIT ?'
     const earlier = this.#tables
-      .all(
-        `SELECT id, command, ended_at - started_at AS ms FROM builds WHERE cwd = ? AND exit_code = 0
-      ORDER BY started_at DESC LIMIT ?`,
-        cwd,
-        EARLIER_BUILDS_MAX,
-      )
-      .map((row) => {
-        return { command: String(row['command']), ms: Number(row['ms']), ...this.#sumsOf(String(row['id'])) }
-      })
+      .all(query, cwd, EARLIER_BUILDS_MAX)
+      .map(({ id, command, ms }) => ({ command: String(command), ms: Number(ms), ...this.#sums.of(String(id)) }))
     return expectedOf({ command, compiles }, earlier) ?? null
-  }
-
-  #sumsOf(build: string): BuildSums {
-    return this.#sums.of(build, () => selectSums(this.#tables, build))
   }
 
   /** Runs a transaction and returns whether it succeeded. A full disk loses history, but never fails a build. */

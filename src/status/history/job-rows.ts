@@ -1,7 +1,7 @@
 import type { SQLOutputValue } from 'node:sqlite'
 import { causeFields } from '../../action/preload-cause.ts'
+import { parseJson } from '../../base/data/json.ts'
 import type { Shape } from '../../base/data/shape.ts'
-import { ifThere } from '../../base/files/if-there.ts'
 import type { Row } from '../../base/state/tables.ts'
 import { isSharingAdvice } from '../../cache/miss-reason.ts'
 import { isReasonWithCause } from '../../cache/uncached.ts'
@@ -61,6 +61,6 @@ export function toRecordedCall(job: JobStatus, { asked_at, ran_at, cure }: Row):
 
 /** Undefined if the column is empty or holds something else. */
 export function fromJson<T>(value: SQLOutputValue | undefined, shape: Shape<T>): T | undefined {
-  const parsed: unknown = typeof value === 'string' ? ifThere(() => JSON.parse(value)) : undefined
+  const parsed = typeof value === 'string' ? parseJson(value) : undefined
   return shape(parsed) ? parsed : undefined
 }

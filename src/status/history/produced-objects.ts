@@ -1,5 +1,6 @@
 import type { Tables } from '../../base/state/tables.ts'
 import type { ProducedObject } from '../verification.ts'
+import { textOrNull } from './job-rows.ts'
 
 /** The latest `max` objects that builds got from the machines with these ids or names, oldest first. */
 export function selectProduced(tables: Tables, machines: readonly string[], max: number): readonly ProducedObject[] {
@@ -10,7 +11,6 @@ export function selectProduced(tables: Tables, machines: readonly string[], max:
     JSON.stringify(machines),
     max,
   )
-  const textOrNull = (value: unknown) => (typeof value === 'string' ? value : null)
   return rows.toReversed().map(({ output, started_at, build, command, cwd }) => ({
     output: String(output),
     startedAt: Number(started_at),

@@ -4,7 +4,7 @@ import type { JobRecord } from '../../../src/execution/calls/job-log.ts'
 import { JobLog } from '../../../src/execution/calls/job-log.ts'
 import type { PeerId } from '../../../src/protocols/mesh.ts'
 import { cacheStatus } from '../../../src/status/cache-listing.ts'
-import { isJobList, isStats, jobStatus, stats } from '../../../src/status/job-listing.ts'
+import { isJobList, isStats, stats } from '../../../src/status/job-listing.ts'
 import {
   buildSummary,
   isBuildSummary,
@@ -18,6 +18,7 @@ import {
   workerList,
 } from '../../../src/status/snapshot.ts'
 import { announcementOf } from '../scheduler/peers/announcements.ts'
+import { jobStatus } from './job-status.ts'
 
 const FACTS: NodeFacts = {
   id: 'a',
