@@ -5,9 +5,11 @@ import { withToken } from './token.ts'
 /** `refused`: the node does not answer this visitor. */
 export type FeedState = 'live' | 'silent' | 'refused'
 
-/** Events come every second, or every other while a peer is slow. */
-const RECONNECT_AFTER_MS = 3_000
+/** Events come every second, or every other while a peer is slow. After these times without one, a tab acts. */
+const TAKE_OVER_AFTER_MS = 3_000
 const SILENT_AFTER_MS = 6_000
+/** A new connection costs a busy node the events of an hour. */
+const RECONNECT_AFTER_MS = 30_000
 
 interface Relayed {
   /** When the connection that it came over was opened. */
@@ -30,8 +32,9 @@ export function followFeed(onNews: (news: LiveNews) => void, onState: (state: Fe
     if (openedAt > newest) events?.close()
     newest = openedAt
     for (const cancel of timers) cancel()
+    const isConnected = events?.readyState === EventSource.OPEN
     timers = [
-      startTimer(systemClock, RECONNECT_AFTER_MS, connect),
+      startTimer(systemClock, isConnected ? RECONNECT_AFTER_MS : TAKE_OVER_AFTER_MS, connect),
       startTimer(systemClock, SILENT_AFTER_MS, () => onState('silent')),
     ]
     onState('live')
