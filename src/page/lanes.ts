@@ -145,12 +145,8 @@ export class TimelineLanes {
 
 /** Whether a bar overlaps any in a sorted row. Searches from the end, because new bars are usually the latest. */
 function overlaps(row: readonly Bar[], { from, to }: Bar): boolean {
-  for (let index = row.length - 1; index >= 0; index--) {
-    const bar = row[index]
-    if (bar === undefined || bar.to <= from + SLACK_MS) return false
-    if (bar.from + SLACK_MS < to) return true
-  }
-  return false
+  const nearest = row.findLast((bar) => bar.to <= from + SLACK_MS || bar.from + SLACK_MS < to)
+  return nearest !== undefined && nearest.to > from + SLACK_MS
 }
 
 /** Merges adjacent bars that would share the same few pixels, which bounds the number of bars drawn. */

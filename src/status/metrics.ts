@@ -91,17 +91,9 @@ export function metrics({ totals, ahead, sampling, status, process }: MetricsCom
     const { user, system } = process.cpuUsage()
     return (user + system) / 1e6
   })
-  plain(
-    'Gauge',
-    'process_resident_memory_bytes',
-    'Resident memory of the node itself.',
-    () => process.memoryUsage().rss,
-  )
-  plain(
-    'Gauge',
-    'process_start_time_seconds',
-    'When the node started, in seconds since 1970.',
-    () => status().startedAt / 1000,
-  )
+  const residentBytes = () => process.memoryUsage().rss
+  plain('Gauge', 'process_resident_memory_bytes', 'Resident memory of the node itself.', residentBytes)
+  const startSeconds = () => status().startedAt / 1000
+  plain('Gauge', 'process_start_time_seconds', 'When the node started, in seconds since 1970.', startSeconds)
   return registry
 }

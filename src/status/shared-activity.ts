@@ -19,8 +19,10 @@ export interface ActivitySource {
 
 export interface SharedActivityComponents extends Omit<ActivitySource, 'commands'> {
   readonly history: ActivitySource['history'] & Pick<History, 'folders' | 'hasPrivateJob' | 'commands'>
-  readonly privacy: Pick<Privacy, 'marksFolders'>
+  readonly privacy: Markers
 }
+
+type Markers = Pick<Privacy, 'marksFolders'>
 
 /**
  * The activity that other machines may see: no job or command that was private or that a marker covers now, and no build
@@ -30,9 +32,8 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
   /** Tests the directories of many jobs. Most share theirs, and usually none is marked. */
   const unmarkedAmong = (lists: Iterable<readonly string[]>): ((folders: readonly string[]) => boolean) => {
     if (!privacy.marksFolders([...new Set([...lists].flat())])) return () => true
-    const marked = new Map<string, boolean>()
-    return (folders) =>
-      !folders.some((folder) => marked.getOrInsertComputed(folder, () => privacy.marksFolders([folder])))
+    const isMarked = markerTest(privacy)
+    return (folders) => !folders.some(isMarked)
   }
 
   const sharedJobs = (jobs: readonly JobStatus[]): readonly JobStatus[] => {
@@ -96,6 +97,12 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
   }
 }
 
+/** Looks for each directory's marker only once. */
+function markerTest(privacy: Markers): (folder: string) => boolean {
+  const marked = new Map<string, boolean>()
+  return (folder) => marked.getOrInsertComputed(folder, () => privacy.marksFolders([folder]))
+}
+
 /** A directory in a text, other than that of the manual. */
 const NAMES_PATH = /(?<!\bdocs)[/\\]/
 
@@ -103,12 +110,8 @@ const NAMES_PATH = /(?<!\bdocs)[/\\]/
  * A job's reasons may name a file of another project, which may have been marked since. A path remains only if it is
  * absolute, so that this can be checked.
  */
-function withoutMarkedNames<Job extends JobStatus>(
-  privacy: SharedActivityComponents['privacy'],
-  jobs: readonly Job[],
-): readonly Job[] {
-  const marked = new Map<string, boolean>()
-  const isMarked = (folder: string) => marked.getOrInsertComputed(folder, () => privacy.marksFolders([folder]))
+function withoutMarkedNames<Job extends JobStatus>(privacy: Markers, jobs: readonly Job[]): readonly Job[] {
+  const isMarked = markerTest(privacy)
   const isShown = (name: string) => (isAbsolute(name) ? !isMarked(dirname(name)) : !/[/\\]/.test(name))
   const shownChange = (change: string) => change.replace(/: (.*)/s, (all, path) => (isShown(path) ? all : ''))
   return jobs.map((job) => ({

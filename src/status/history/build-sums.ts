@@ -1,7 +1,7 @@
 import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
 import { PEERS_MAX } from '../../base/limits/limits.ts'
-import type { Tables } from '../../base/state/tables.ts'
+import type { Row, Tables } from '../../base/state/tables.ts'
 import type { JobRecord } from '../../execution/calls/job-log.ts'
 import type { BuildStatus } from './builds.ts'
 
@@ -27,14 +27,9 @@ export class BuildSums {
   of(build: string): Sums {
     const query =
       'SELECT at, name, total(compile) AS compiles, total(cost_ms) AS ms FROM jobs WHERE build = ? GROUP BY at, name'
-    return getOrInsert(this.#sums, build, () =>
-      this.#tables
-        .all(query, build)
-        .reduce(
-          (sums, { at, name, compiles, ms }) => withCalls(sums, String(at), String(name), Number(compiles), Number(ms)),
-          NO_CALLS,
-        ),
-    )
+    const withRow = (sums: Sums, { at, name, compiles, ms }: Row) =>
+      withCalls(sums, String(at), String(name), Number(compiles), Number(ms))
+    return getOrInsert(this.#sums, build, () => this.#tables.all(query, build).reduce(withRow, NO_CALLS))
   }
 
   add({ build = '', compile, place }: JobRecord, costMs: number): void {

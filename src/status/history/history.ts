@@ -161,13 +161,8 @@ export class History {
   beginBuild({ id, command, cwd, compilesLeft }: BuildBeginning, startedAt?: number): void {
     this.#compilesLeft.set(id, compilesLeft)
     const now = startedAt ?? this.#components.clock.wallTime()
-    this.#change(
-      'INSERT OR IGNORE INTO builds (id, command, cwd, started_at) VALUES (?, ?, ?, ?)',
-      id,
-      command,
-      cwd,
-      now,
-    )
+    const insert = 'INSERT OR IGNORE INTO builds (id, command, cwd, started_at) VALUES (?, ?, ?, ?)'
+    this.#change(insert, id, command, cwd, now)
   }
 
   /** A command that could not be started, such as a mistyped one, is forgotten. */
