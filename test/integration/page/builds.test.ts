@@ -112,7 +112,7 @@ suite('the page, during real builds', NEEDS_CHROMIUM, () => {
     for (const page of window.pages()) await says(page, '2 machines')
   })
 
-  test('no longer names a header to other machines once its directory is local-only', async () => {
+  test('no longer names a header to other machines once its directory is local-only', async (t) => {
     const library = join(folder, 'library')
     mkdirSync(library)
     for (const value of [1, 2]) {
@@ -124,6 +124,7 @@ suite('the page, during real builds', NEEDS_CHROMIUM, () => {
     await page.getByRole('link', { name: 'C_NOTE=2' }).click()
     await says(page, join(library, 'plan.h'))
     writeFileSync(join(library, MARKER_NAME), '')
+    t.after(() => rmSync(join(library, MARKER_NAME))) // The makefile names it, so later builds would be private.
     await page.reload()
     await says(page, 'Another file that it reads has changed.')
     for (const path of ['/jobs', new URL(page.url()).hash.slice(1)]) {
