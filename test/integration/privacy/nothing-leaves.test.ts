@@ -98,7 +98,7 @@ async function recordedNode(t: TestContext) {
     await receives('store', '')
     await receives('notice', '')
     const activity = await peer.activity({ about: 'jobs', since: 0, after: 0 })
-    assert.match(activity, /"subject":"open\.c".*"command":"sh -c gcc -c open\.c"/)
+    assert.match(activity, /"subject":"open\.c".*"command":"sh -c 'gcc -c open\.c'"/)
     assert.doesNotMatch([activity, ...peer.announcements].join(), /secret/)
   }
 
