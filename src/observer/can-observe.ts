@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempDisposableSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ifThere } from '../base/files/if-there.ts'
@@ -9,14 +9,10 @@ const RUN_MAX_MS = 10_000
 
 /** Observes a program with the observer in `folder`, to find out whether tracing is allowed. */
 export function canObserve(folder: string): boolean {
-  const scratch = mkdtempSync(join(tmpdir(), 'hg-observer-'))
-  try {
-    const log = join(scratch, 'log')
-    const args = [log, join(folder, 'observe.so'), '/usr/bin/env']
-    spawnSync(join(folder, 'observe'), args, { env: {}, stdio: 'ignore', windowsHide: true, timeout: RUN_MAX_MS })
-    const { isComplete, reports } = parseLog(ifThere(() => readFileSync(log)) ?? new Uint8Array(), scratch)
-    return isComplete && reports.length > 0
-  } finally {
-    rmSync(scratch, { recursive: true, force: true })
-  }
+  using scratch = mkdtempDisposableSync(join(tmpdir(), 'hg-observer-'))
+  const log = join(scratch.path, 'log')
+  const args = [log, join(folder, 'observe.so'), '/usr/bin/env']
+  spawnSync(join(folder, 'observe'), args, { env: {}, stdio: 'ignore', windowsHide: true, timeout: RUN_MAX_MS })
+  const { isComplete, reports } = parseLog(ifThere(() => readFileSync(log)) ?? new Uint8Array(), scratch.path)
+  return isComplete && reports.length > 0
 }

@@ -10,7 +10,7 @@
 #include <sys/ptrace.h>
 #include <unistd.h>
 
-#include "import-traps.h"
+#include "../launcher/constants.h"
 #include "supervisor.h"
 #include "system-calls.h"
 

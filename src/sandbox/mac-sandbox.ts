@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdtempDisposable, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { toolchainFolder } from '../action/shown-paths.ts'
 import type { ToolchainProcesses } from '../toolchain/toolchain-process.ts'
@@ -34,14 +34,10 @@ export async function confinesOnMac(
   // Without developer tools `clang` would ask the user to install them.
   const chosen = await processes.ask(['/usr/bin/xcode-select', '-p'], { cwd: '/', env: {} })
   if (chosen?.exitCode !== 0) return false
-  const sandbox = await mkdtemp(join(folder, 'try-'))
-  try {
-    await writeFile(join(sandbox, 'x.c'), 'int answer = 42;\n')
-    const compile = ['/usr/bin/clang', '-c', 'x.c', '-o', 'x.o']
-    const argv = [...confinedOnMac(sandbox, '/usr/bin/clang'), ...compile]
-    const answer = await processes.ask(argv, { cwd: sandbox, env: { PATH: '/usr/bin:/bin', TMPDIR: sandbox } })
-    return answer?.exitCode === 0 && answer.stderr === ''
-  } finally {
-    await rm(sandbox, { recursive: true, force: true })
-  }
+  await using scratch = await mkdtempDisposable(join(folder, 'try-'))
+  const sandbox = scratch.path
+  await writeFile(join(sandbox, 'x.c'), 'int answer = 42;\n')
+  const argv = [...confinedOnMac(sandbox, '/usr/bin/clang'), '/usr/bin/clang', '-c', 'x.c', '-o', 'x.o']
+  const answer = await processes.ask(argv, { cwd: sandbox, env: { PATH: '/usr/bin:/bin', TMPDIR: sandbox } })
+  return answer?.exitCode === 0 && answer.stderr === ''
 }

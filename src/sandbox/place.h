@@ -16,7 +16,7 @@ int place_tree(int store, uint32_t *step);
 /*
  * A pool is a tmpfs that keeps one client's files between its compiles. It holds numbered files, and numbered views:
  * directory trees of hard links to those files. A sandbox brings one view up to date and mounts parts of it read-only.
- * The node decides what is where (file-pool.ts). A pool never holds a symlink.
+ * The node decides what is where (client-pools.ts). A pool never holds a symlink.
  */
 
 /* Mounts an empty pool in the supervisor's namespace, unless it exists. */

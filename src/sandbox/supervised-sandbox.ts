@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { RunnerError } from '../action/runner.ts'
 import type { RunLimits } from './run-limits.ts'
 import type { Sandbox, SandboxCommand, SandboxEnd } from './sandboxes.ts'
-import type { SandboxReport, Supervisor } from './supervisor.ts'
+import type { Supervisor } from './supervisor.ts'
 import { describeFailure, OUTDATED, type SupervisorFailure } from './supervisor-messages.ts'
 
 export interface SupervisedSandboxInit {
@@ -21,51 +21,42 @@ export interface SupervisedSandboxInit {
 
 /** Wraps a sandbox that the supervisor has prepared. Throws `RunnerError` if its root is unreachable. */
 export function supervisedSandbox(supervisor: Supervisor, init: SupervisedSandboxInit): Sandbox {
-  const { folder, pid, number, onFree } = init
-  const { root, leave } = folder === undefined ? enter(pid) : plain(join(folder, `${number}`))
+  const file = init.folder === undefined ? openRoot(init.pid) : undefined
+  const root = file === undefined ? join(init.folder ?? '', `${init.number}`) : `/proc/self/fd/${file}`
   return {
     root,
     run: (command, signal) => run(supervisor, init, command, signal),
     discard() {
-      try {
-        leave()
-      } catch {
-        return // The compile made directories that we cannot enter, so this number is never reused.
-      }
-      onFree()
+      if (file !== undefined) closeSync(file)
+      if (file !== undefined || remove(root)) init.onFree()
     },
   }
-}
-
-interface SandboxRoot {
-  readonly root: string
-  /** Releases the root. Throws if some of the compile's files remain. */
-  leave(): void
 }
 
 /**
  * Opens a confined root, which exists only in the sandbox's mount namespace. The descriptor stays valid after the
  * process exits, even if its PID is reused.
  */
-function enter(pid: number): SandboxRoot {
-  const file = openRoot(pid)
-  if (fstatSync(file).dev === statSync('/').dev) {
-    closeSync(file)
-    throw lost('the sandbox exited while idle')
-  }
-  return { root: `/proc/self/fd/${file}`, leave: () => closeSync(file) }
-}
-
 function openRoot(pid: number): number {
+  let file: number
   try {
-    return openSync(`/proc/${pid}/root`, constants.O_RDONLY | constants.O_DIRECTORY)
+    file = openSync(`/proc/${pid}/root`, constants.O_RDONLY | constants.O_DIRECTORY)
   } catch (error) {
     throw lost('the sandbox cannot be reached through /proc', error)
   }
+  if (fstatSync(file).dev !== statSync('/').dev) return file
+  closeSync(file)
+  throw lost('the sandbox exited while idle')
 }
 
-function plain(root: string): SandboxRoot {
-  return { root, leave: () => rmSync(root, { recursive: true, force: true }) }
+/** False if the compile made directories that we cannot enter. Its sandbox's number is then never reused. */
+function remove(root: string): boolean {
+  try {
+    rmSync(root, { recursive: true, force: true })
+    return true
+  } catch {
+    return false
+  }
 }
 
 async function run(
@@ -80,22 +71,11 @@ async function run(
   const report = await supervisor.run(number, { ...command, spare }, { ...limits, ...command.resources?.limits })
   signal.removeEventListener('abort', kill)
   signal.throwIfAborted()
-  return endOf(report)
-}
-
-function endOf(report: SandboxReport | undefined): SandboxEnd {
   if (report === undefined) throw lost('the sandbox ended')
   if (report.report === 'failed') throw notStarted(report.failure)
   if (report.report === 'prepared') throw lost('unexpected report from the sandbox supervisor')
-  if (report.outcome === 'wall-limit') throw new RunnerError({ code: 'RUNNER_TIME_LIMIT' }, 'the compile took too long')
-  const { outcome, value, stdout, stderr, usage } = report
-  return {
-    exitCode: outcome === 'exited' ? value : undefined,
-    signal: outcome === 'signalled' ? value : undefined,
-    stdout,
-    stderr,
-    usage,
-  }
+  if (report.isTimedOut) throw new RunnerError({ code: 'RUNNER_TIME_LIMIT' }, 'the compile took too long')
+  return report.end
 }
 
 export function lost(message: string, cause?: unknown): RunnerError {

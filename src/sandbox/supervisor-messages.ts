@@ -1,13 +1,13 @@
 import { constants } from 'node:os'
-import type { RunUsage } from '../action/runner.ts'
 import type { RunLimits } from './run-limits.ts'
-import type { SandboxCommand } from './sandboxes.ts'
+import type { SandboxCommand, SandboxEnd } from './sandboxes.ts'
 
 /**
  * The protocol between the node and the supervisor; mirrors messages.h. Integers are little-endian, like every platform
  * that Node supports except IBM Z, which gets no supervisor.
  */
 const COMMANDS = { prepare: 1, run: 2, kill: 3, expose: 4, mask: 5, closePool: 6 } as const
+const OUTCOMES = { exited: 0, signalled: 1, wallLimit: 2, failed: 3 } as const
 
 export const SANDBOXES_MAX = 1024
 const READY_TREES = 1
@@ -110,16 +110,7 @@ export type SupervisorReport =
   | { readonly report: 'ready'; readonly failure: SupervisorFailure | undefined; readonly capabilities: Capabilities }
   | { readonly report: 'prepared'; readonly sandbox: number; readonly pid: number }
   | { readonly report: 'failed'; readonly sandbox: number; readonly failure: SupervisorFailure }
-  | {
-      readonly report: 'ended'
-      readonly sandbox: number
-      readonly outcome: 'exited' | 'signalled' | 'wall-limit'
-      /** Exit code or signal. */
-      readonly value: number
-      readonly stdout: Uint8Array
-      readonly stderr: Uint8Array
-      readonly usage: RunUsage
-    }
+  | { readonly report: 'ended'; readonly sandbox: number; readonly isTimedOut: boolean; readonly end: SandboxEnd }
 
 /** Decodes the first report in `bytes`; undefined if it is incomplete. */
 export function decodeReport(
@@ -130,7 +121,7 @@ export function decodeReport(
     { length: 7 },
     (_, index) => bytes.readUInt32LE(4 * index),
   )
-  const failure = outcome === 3 ? { step: STEPS[step] ?? `step ${step}`, errno: value } : undefined
+  const failure = outcome === OUTCOMES.failed ? { step: STEPS[step] ?? `step ${step}`, errno: value } : undefined
   if (kind === 1) {
     const has = (flag: number) => failure === undefined && (value & flag) !== 0
     const capabilities = {
@@ -152,8 +143,9 @@ export function decodeReport(
     Number(bytes.readBigUInt64LE(32 + 8 * index)),
   )
   const usage = { wallMs: wall / 1000, userMs: user / 1000, systemMs: system / 1000, maxRssBytes }
-  const how = outcome === 0 ? 'exited' : outcome === 1 ? 'signalled' : 'wall-limit'
-  return { report: { report: 'ended', sandbox, outcome: how, value, stdout, stderr, usage }, length }
+  const [exitCode, signal] = outcome === OUTCOMES.exited ? [value, undefined] : [undefined, value]
+  const end = { exitCode, signal, stdout, stderr, usage }
+  return { report: { report: 'ended', sandbox, isTimedOut: outcome === OUTCOMES.wallLimit, end }, length }
 }
 
 /** Formats a failure, as in `making namespaces: EPERM`. */

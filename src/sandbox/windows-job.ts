@@ -14,12 +14,8 @@ export async function windowsConfinement(
 ): Promise<Confinement> {
   const prefix = [supervisor, `${limits.memoryBytes}`, `${limits.processes}`]
   const answer = await processes.ask(prefix, { cwd: folder, env: {}, withinMs: CHECK_MAX_MS })
-  if (answer?.exitCode === 0)
-    return {
-      why: 'on Windows only time, memory and processes are limited',
-      commandPrefix: () => prefix,
-      reportsUsage: true,
-    }
+  const why = 'on Windows only time, memory and processes are limited'
+  if (answer?.exitCode === 0) return { why, commandPrefix: () => prefix, reportsUsage: true }
   const cause = answer === undefined ? 'the sandbox program does not run' : 'Windows refuses a job object'
   return { why: `${cause}, so their time is limited, but not their memory or processes` }
 }

@@ -1,10 +1,8 @@
-import type { ServedCall } from '../../agent/call-recorder.ts'
 import { parseJson } from '../../base/data/json.ts'
 import { COMMAND_LOOKUP_QUERY } from '../../base/launcher/record-constants.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import type { Planned, Untouched } from '../../contract/tool.ts'
 import type { Call } from '../../execution/calls/call.ts'
-import type { LauncherConnection } from '../../execution/calls/launcher-connection.ts'
 import type { RepeatedBatch } from '../../execution/privacy/privacy.ts'
 import { COMMAND_REPORT } from './command-constants.ts'
 import { CommandRuns } from './command-runs.ts'
@@ -20,32 +18,25 @@ import { SlowAnswers } from './slow-answers.ts'
 import { asCommand } from './untouched-compiles.ts'
 
 /** The node's half of `--cache-commands`. It has no compiler and no worker. Spec: docs/development/commands.md */
-export interface CommandCache {
-  /** Handlers for the queries of the command runner, by name. */
-  readonly answers: readonly (readonly [string, (args: unknown) => unknown])[]
-  /** Lets a compile that would run untouched be cached as a command. */
-  revise(call: Call, planned: Planned | Untouched): Planned | Untouched
-  /** Call this for every launcher, as soon as it is being served. */
-  noteCall(launcher: LauncherConnection, served: Promise<ServedCall | undefined>): void
-  /** Returns whether a line among the launchers' reports was that of a command. */
-  readReport(line: string, batch: RepeatedBatch): boolean
-}
-
-export function commandCache(host: CommandHost): CommandCache {
+export function commandCache(host: CommandHost) {
   const components = { ...host, directories: new BuildDirectories(), variables: new NamedVariables() }
   const runs = new CommandRuns(components)
   const inner = new InnerCompiles(components)
   const slow = new SlowAnswers(components)
   return {
+    /** Handlers for the queries of the command runner, by name. */
     answers: [
-      [COMMAND_LOOKUP_QUERY, (query) => isLookup(query) && slow.answer(runs.lookUp(query))],
-      ['command-inner-call', (question) => inner.describe(question)],
-      ['command-ended', (outcome) => isOutcome(outcome) && slow.answer(runs.ended(outcome))],
-      ['command-answer', (question) => slow.resume(question)],
-    ],
-    revise: (call, planned) => asCommand(components.launcherPath, call, planned),
-    noteCall: (launcher, served) => inner.note(launcher, served),
-    readReport(line, batch) {
+      [COMMAND_LOOKUP_QUERY, (query: unknown) => isLookup(query) && slow.answer(runs.lookUp(query))],
+      ['command-inner-call', (question: unknown) => inner.describe(question)],
+      ['command-ended', (outcome: unknown) => isOutcome(outcome) && slow.answer(runs.ended(outcome))],
+      ['command-answer', (question: unknown) => slow.resume(question)],
+    ] as const,
+    /** Lets a compile that would run untouched be cached as a command. */
+    revise: (call: Call, planned: Planned | Untouched) => asCommand(components.launcherPath, call, planned),
+    /** Call this for every launcher, as soon as it is being served. */
+    noteCall: inner.note.bind(inner),
+    /** Returns whether a line among the launchers' reports was that of a command. */
+    readReport(line: string, batch: RepeatedBatch): boolean {
       if (!line.startsWith(COMMAND_REPORT)) return false
       const report = parseJson(line.slice(COMMAND_REPORT.length))
       if (!isReport(report)) return true

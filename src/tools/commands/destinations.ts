@@ -1,3 +1,4 @@
+import { isBelowAny } from '../../action/shown-paths.ts'
 import { HEADER } from '../../action/tree-files.ts'
 import { lruCache } from '../../base/collections/lru-cache.ts'
 import { getOrInsert } from '../../base/collections/memoize.ts'
@@ -77,7 +78,7 @@ export function readsUnobservedOutput(
   { stamps }: Outcome,
   directories: readonly string[],
 ): boolean {
-  const isOfSystem = (path: string) => isInAny(path, SYSTEM_DIRECTORIES) && !isInAny(path, directories)
+  const isOfSystem = (path: string) => isBelowAny(path, SYSTEM_DIRECTORIES) && !isBelowAny(path, directories)
   return stamps.some(
     ({ path, size, timesMs }) => !isOfSystem(path) && privacy.isFromUnobservedStep(path, size, timesMs),
   )
@@ -102,10 +103,6 @@ export class BuildDirectories {
   }
 }
 
-export function isInAny(path: string, directories: readonly string[]): boolean {
-  return directories.some((directory) => isBelow(path, directory))
-}
-
 /** The mode of the regular file that an input's state describes, if the input covers its contents. */
 function modeOf(input: string, state: string): number | undefined {
   const [, mode] = (input.startsWith('f') && /^10(\d{4}) (?!unreadable)/.exec(state)) || []
@@ -120,7 +117,8 @@ export function readsElsewhere(
 ): boolean {
   const ofBuild = directories.filter((directory) => home === undefined || !isBelow(home, directory))
   const isInHome = (path: string) => home !== undefined && home !== '/' && isBelow(path, home)
-  const isKnown = (path: string) => isInAny(path, ofBuild) || (isInAny(path, SYSTEM_DIRECTORIES) && !isInHome(path))
+  const isKnown = (path: string) =>
+    isBelowAny(path, ofBuild) || (isBelowAny(path, SYSTEM_DIRECTORIES) && !isInHome(path))
   return [...states].some(
     ([input, state]) => (input.startsWith('n') || modeOf(input, state) !== undefined) && !isKnown(input.slice(1)),
   )

@@ -1,3 +1,4 @@
+import { isBelowAny } from '../../action/shown-paths.ts'
 import { lazy } from '../../base/collections/memoize.ts'
 import type { Sha256Hex } from '../../base/data/digest.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
@@ -5,7 +6,7 @@ import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
 import type { CommandComponents } from './components.ts'
 import { meetsCondition } from './context.ts'
-import { callOfCommand, isInAny, originsOf, sharingOf } from './destinations.ts'
+import { callOfCommand, originsOf, sharingOf } from './destinations.ts'
 import {
   type Found,
   findEntryAnywhere,
@@ -102,7 +103,7 @@ export function nextVersion({ cache }: CommandComponents, key: Sha256Hex, period
 function staysWithin({ effects }: ResultEntry, directories: readonly string[]): boolean {
   const links = effects.flatMap(({ kind, path }) => (kind === 'symlink' ? path : []))
   const isBehindLink = (path: string) => links.some((link) => link !== path && isBelow(path, link))
-  return effects.every(({ kind, path }) => isInAny(path, directories) && (kind === 'remove' || !isBehindLink(path)))
+  return effects.every(({ kind, path }) => isBelowAny(path, directories) && (kind === 'remove' || !isBehindLink(path)))
 }
 
 /** Lets the command runner use a result. False if that is incomplete, or a compile within it has been withdrawn. */

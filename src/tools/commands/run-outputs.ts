@@ -1,10 +1,10 @@
 import { type FileHandle, open } from 'node:fs/promises'
+import { isBelowAny } from '../../action/shown-paths.ts'
 import { checksums } from '../../base/data/checksums.ts'
 import { type Sha256Hex, sha256 } from '../../base/data/digest.ts'
 import type { CommandRecord } from '../../execution/calls/command-log.ts'
 import { HASHED_BYTES, headDigestOf } from '../../execution/privacy/file-parts.ts'
 import { COMMAND_OUTPUTS_MAX_BYTES } from './command-constants.ts'
-import { isInAny } from './destinations.ts'
 import { hasContents, type Outcome, type SeenEffect } from './messages.ts'
 import type { OutputSearch } from './output-search.ts'
 
@@ -25,8 +25,8 @@ export async function readOutputs(
   { files, search }: { readonly files: OutputFiles; readonly search: OutputSearch },
 ): Promise<RunOutputs | Refusal> {
   // No rule depends on the time of the directory for temporary files.
-  const effects = seen.filter(({ kind, path }) => kind !== 'touch' || isInAny(path, directories))
-  const elsewhere = effects.find(({ path }) => !isInAny(path, directories))
+  const effects = seen.filter(({ kind, path }) => kind !== 'touch' || isBelowAny(path, directories))
+  const elsewhere = effects.find(({ path }) => !isBelowAny(path, directories))
   if (elsewhere !== undefined) return { reason: 'writes-elsewhere', cause: elsewhere.path }
   const written = effects.filter(hasContents)
   if (written.length === 0) return { reason: 'no-output' }

@@ -17,9 +17,9 @@
 #include "../../../launcher/descriptors.h"
 #include "../../../launcher/text.h"
 #include "../../../observer/system-calls.h"
-#include "cores.h"
 #include "path-calls.h"
 #include "streams.h"
+#include "threads.h"
 #include "verdict.h"
 
 /* FICLONE. */

@@ -36,10 +36,23 @@ void read_memory(const struct thread *thread, uint64_t address, void *to, size_t
 struct thread *thread_of(pid_t id);
 void forget_thread(struct thread *thread);
 
-void for_each_thread(void (*visit)(struct thread *thread));
 bool is_traced_thread(pid_t id);
 
 /* What follows the ID in a path such as /proc/12/fd. NULL for any other path. */
 const char *within_process(const char *path, pid_t *process);
+
+/* The rest keeps the tracer and the threads on one core while they stop very often. */
+
+/* Call this when a thread is about to make a system call. `rule` may be NULL. */
+void note_call_for_cores(struct thread *thread, const struct rule *rule);
+
+/* Call this before a thread is resumed. */
+void bind_to_own_core(struct thread *thread);
+
+/* Put this around each wait. Only then does a timer release the threads, so that those which compute for long spread out again. */
+void set_waiting(bool yes);
+
+/* Call this before the tracer exits, or waits for the node. */
+void release_cores(void);
 
 #endif

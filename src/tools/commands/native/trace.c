@@ -18,12 +18,12 @@
 #include "../../../observer/supervisor.h"
 #include "../../../observer/system-calls.h"
 #include "calls.h"
-#include "cores.h"
 #include "outcome.h"
 #include "path-calls.h"
 #include "reports.h"
 #include "states.h"
 #include "streams.h"
+#include "threads.h"
 #include "verdict.h"
 
 /* A new thread may stop, and even end, before the tracer hears that it was started. */

@@ -5,9 +5,12 @@ import { subjectOf } from '../../../base/programs/tool-names.ts'
 import type { Planned, RunPart, Untouched } from '../../../contract/tool.ts'
 import type { Call, LauncherCall, LocalLimit } from '../../../execution/calls/call.ts'
 import type { ChildRequest, ChildResult, LauncherConnection } from '../../../execution/calls/launcher-connection.ts'
+import { PendingOutputs } from '../../../execution/serving/pending-outputs.ts'
 import { disk } from '../../../inputs/reads.ts'
 import type { CompileSize } from '../../../scheduler/placing/job-costs.ts'
 import { CAUSE_MAX_LENGTH } from '../../cc/calls/invocation.ts'
+import type { CcComponents } from '../../cc/components.ts'
+import { compilerTool } from '../../cc/plans/compiler-tool.ts'
 import { findProgram } from '../host-compiler.ts'
 import { isNeverColoured } from '../messages.ts'
 import type { Refusal } from '../nvcc-command.ts'
@@ -17,7 +20,6 @@ import { partOf } from '../toolkit.ts'
 import { temporaryFolderOf, variableOfDeviceSteps } from '../variables.ts'
 import { planDeviceStep } from './device-plan.ts'
 import { type DeviceStep, readDeviceStep } from './device-step.ts'
-import { planHostStep } from './host-plan.ts'
 import type { StepMemory } from './step-memory.ts'
 
 export interface RunningCallInit {
@@ -147,5 +149,46 @@ export class RunningCall {
     if (unlisted.includes('--gen_module_id_file')) return { reason: 'cuda-module-id' }
     const plan = unlisted.length > 0 ? planObservedStep : planDeviceStep
     return plan(this.#components, inner, { ...scanned, step, subject, program: path, whole: call })
+  }
+}
+
+/**
+ * Plans the compile of the generated host code like any C++ compile, except that it is neither cached nor repeated. Its
+ * object becomes the result of the whole call, so only an exact one will do.
+ */
+async function planHostStep(components: CcComponents, call: Call, subject: string): Promise<Planned | Refusal> {
+  if (!components.peers().some(({ announcement }) => announcement.takesTrees))
+    return { reason: components.peers().length === 0 ? 'no-peers' : 'peers-unable' }
+  const options = { ...call.options, compatible: false }
+  // The call of nvcc has registered the object. A second writer would keep its result out of the cache.
+  const pendingOutputs = new PendingOutputs({ files: components.table })
+  const planned = await compilerTool({ ...components, pendingOutputs }).plan({ ...call, options })
+  if (planned.kind !== 'action') return planned
+  const { action, policy, reader, remote, deliver, noTree } = planned
+  if (remote === undefined || action.inputs?.kind !== 'tree')
+    return { reason: policy.localReason ?? 'cuda-inputs-unknown', cause: policy.localCause ?? noTree?.cause }
+  const toolchain = await components.toolchains.byDriver(call.hello.compiler)
+  if (toolchain === undefined) return { reason: 'unknown-compiler' }
+  const takingTrees = () => components.peers().filter(({ id }) => components.treePacker.mayGoTo(id, toolchain))
+  return {
+    kind: 'action',
+    subject,
+    isCompile: true,
+    action: { ...action, identity: undefined, localOutputs: [] },
+    policy: { ...policy, cache: undefined },
+    reader,
+    remote: {
+      ...remote,
+      constraints: (costMs, tried) => {
+        const placed = remote.constraints?.(costMs, tried) ?? {}
+        const able = takingTrees().filter(({ id }) => placed.only?.has(id) ?? true)
+        return { ...placed, only: new Set(able.map(({ id }) => id)) }
+      },
+      actionFor(given, peer) {
+        const sent = remote.actionFor(given, peer)
+        return sent?.inputs?.kind === 'tree' ? sent : undefined
+      },
+    },
+    deliver,
   }
 }
