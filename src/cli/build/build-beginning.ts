@@ -1,4 +1,5 @@
 import { basename, resolve } from 'node:path'
+import { shellLine } from '../../base/data/shell-line.ts'
 import { allowsRemote } from '../../base/data/switches.ts'
 import { foldersIn } from '../../execution/calls/named-paths.ts'
 import { namedDestinations } from '../../execution/privacy/named-destinations.ts'
@@ -16,7 +17,7 @@ export function likelyCompiler([program]: readonly string[], env: NodeJS.Process
 export function buildBeginning(build: string, { words, cwd, env }: CommandInFolder): object {
   const [cc, cxx] = [env['CC'], env['CXX']].map((value = '') => (isCompilerName(value) ? basename(value) : undefined))
   const command = {
-    command: words.join(' '),
+    command: shellLine(words, cwd),
     words,
     cwd,
     variables: Object.keys(env),
