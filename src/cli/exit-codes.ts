@@ -24,13 +24,19 @@ export type ExitCode = (typeof EXIT)[keyof typeof EXIT]
 /** A shell's exit codes for a command that is not executable and for one that is not found. */
 export const SHELL_EXIT = { notExecutable: 126, notFound: 127 } as const
 
-type CommandFailure = { readonly code: 'COMMAND_FAILED'; readonly exit: ExitCode }
-
 /** An expected failure of a command: one line for what went wrong, and a hint for what to do about it. */
-export class CommandError extends HybridgridError<CommandFailure> {
+export class CommandError extends HybridgridError<{ readonly code: 'COMMAND_FAILED'; readonly exit: ExitCode }> {
   constructor(exit: ExitCode, message: string, hint: string) {
     super({ code: 'COMMAND_FAILED', exit }, `${message}\n  hint: ${hint}`)
   }
+}
+
+export function commandFailed(message: string, hint: string): CommandError {
+  return new CommandError(EXIT.failed, message, hint)
+}
+
+export function usageError(message: string, hint: string): CommandError {
+  return new CommandError(EXIT.usage, message, hint)
 }
 
 /** The error for a command that needs a running node. */

@@ -13,13 +13,13 @@ import { ignoreSignals, inProcessState, takeProcessState } from './build/process
 import type { Screen } from './build/progress-line.ts'
 import { endAs, runCommand, startBuildSpawner } from './build/run-command.ts'
 import { runHgbuild } from './build/run-hgbuild.ts'
+import { linksPrograms } from './build/target-option.ts'
 import { commandName, naming } from './command-name.ts'
 import { currentFolder } from './current-folder.ts'
 import { inForeground } from './nodes/processes.ts'
 import { chooseStateDirectory } from './nodes/state-directory.ts'
 import { packageVersion } from './package-folder.ts'
 import { CompilersFolder } from './wrappers/compilers-folder.ts'
-import { linksPrograms } from './wrappers/links-programs.ts'
 import { launcherProgram } from './wrappers/programs-in-path.ts'
 
 // Entry point of `hgbuild`, for the cases that the native launcher cannot handle alone.

@@ -3,7 +3,7 @@ import { nearest } from '../base/data/nearest.ts'
 import { messageOf } from '../base/errors.ts'
 import { EQUIVALENTS, equivalentOptions } from './cc/equivalents.ts'
 import { type Command, type CommandCall, type Flag, HELP_FLAG } from './command.ts'
-import { CommandError, EXIT } from './exit-codes.ts'
+import { type CommandError, usageError } from './exit-codes.ts'
 
 /** Finds the command or group that `argv` starts with. Throws `CommandError` for an unknown command. */
 export function findCommand(
@@ -103,15 +103,11 @@ function unknownCommand(argv: readonly string[], words: readonly string[], choic
     suggestion === undefined
       ? `see \`${['hg', ...words, '--help'].join(' ')}\``
       : `did you mean \`${['hg', ...words, suggestion].join(' ')}\`?`
-  return new CommandError(
-    EXIT.usage,
-    `\`hg ${given.join(' ')}\` is not a command`,
-    [...equivalents].join('\n  hint: ') || hint,
-  )
+  return usageError(`\`hg ${given.join(' ')}\` is not a command`, [...equivalents].join('\n  hint: ') || hint)
 }
 
 function usage(command: Command, message: string, hint?: string): CommandError {
-  return new CommandError(EXIT.usage, message, hint ?? `see \`hg ${command.words.join(' ')} --help\``)
+  return usageError(message, hint ?? `see \`hg ${command.words.join(' ')} --help\``)
 }
 
 function camelCase(name: string): string {

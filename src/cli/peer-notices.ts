@@ -3,7 +3,7 @@ import type { LostPeer } from '../status/lost-listing.ts'
 import type { UnreachedPeer } from '../status/unreached.ts'
 import type { FaultyPeer } from '../status/verification.ts'
 import { DOCTOR_ADVICE } from './doctor/doctor-advice.ts'
-import { counted, dayAndTime, timeOfDay } from './terminal/wording.ts'
+import { counted, dayAndTime, type Notice, timeOfDay } from './terminal/wording.ts'
 
 export type PeerNotice = Pick<UnreachedPeer, 'reason' | 'problem' | 'hint'>
 
@@ -21,7 +21,7 @@ export function lostDuringBuild({ name, lostAt, returnedAt, hasLeft }: LostPeer)
 }
 
 /** What a peer did wrong, and what the user should do. */
-export function faultyNotice(peer: FaultyPeer): { readonly problem: string; readonly hint: string } {
+export function faultyNotice(peer: FaultyPeer): Notice {
   const { name, state, by, objects, builds } = peer
   const word = peerArgument(peer)
   const used = objects === 0 ? '' : `; ${counted(objects, 'object')} of ${counted(builds, 'build')} came from it`

@@ -1,13 +1,11 @@
 import type { GapState } from '../shipping/toolchain-gaps.ts'
 import { isGapList, type ToolchainGap } from '../status/toolchain-listing.ts'
 import { type AskAgent, askList } from './agent-client.ts'
-import { counted, listed } from './terminal/wording.ts'
+import { counted, listed, type Notice } from './terminal/wording.ts'
 
 /** Why some peers cannot use this machine's compiler, and what would change that. */
-export interface ShippingHint {
+export interface ShippingHint extends Notice {
   readonly state: GapState
-  readonly problem: string
-  readonly hint: string
 }
 
 /** Peers in the same state, as the texts name them. */

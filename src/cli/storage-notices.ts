@@ -1,12 +1,12 @@
 import type { StorageProblem } from '../cache/remote/watched-bucket.ts'
 import type { StorageStatus } from '../status/storage-listing.ts'
-import { counted } from './terminal/wording.ts'
+import { counted, type Notice } from './terminal/wording.ts'
 
 /** What is wrong with the storage now, or was within the last `withinMs`. */
 export function storageNotices(
   { url, problems }: Pick<StorageStatus, 'url' | 'problems'>,
   withinMs: number,
-): readonly { readonly problem: string; readonly hint: string }[] {
+): readonly Notice[] {
   return problems
     .filter(({ agoMs }) => agoMs <= withinMs)
     .map(({ code, detail, isUpload }) => {

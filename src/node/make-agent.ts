@@ -2,7 +2,6 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type AgentComponents, serveLauncher } from '../agent/agent.ts'
 import { AgentServer } from '../agent/agent-server.ts'
-import type { BuildStarter } from '../agent/build-launcher.ts'
 import { NO_BUILD_OBSERVER } from '../agent/build-observer.ts'
 import { startRepeating } from '../base/async/repeat.ts'
 import type { Slots } from '../base/async/slots.ts'
@@ -24,11 +23,9 @@ import { LookupThrottle } from '../execution/serving/lookup-throttle.ts'
 import { PeerFailures } from '../execution/serving/peer-failures.ts'
 import { PeerRefusals } from '../execution/serving/peer-refusals.ts'
 import { PendingOutputs } from '../execution/serving/pending-outputs.ts'
-import type { RunInNode } from '../execution/serving/run-in-node.ts'
 import { observerBeside } from '../observer/observer-program.ts'
 import type { PeerId } from '../protocols/mesh.ts'
 import { readEarlyCall } from '../repeats/early-calls.ts'
-import type { LoadInterest } from '../scheduler/peers/load-interest.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { Dispatcher } from '../scheduler/placing/dispatcher.ts'
 import { JobCosts, JobMemory } from '../scheduler/placing/job-costs.ts'
@@ -42,21 +39,16 @@ import { createClients, createCommandCache, describeCall, namedPaths } from '../
 import type { AnswersComponents } from './answers.ts'
 import { batteryWatch } from './machine/battery.ts'
 import { type AheadParts, startAhead, startSourceRecords, startSpeculator, withOwnWorker } from './make-ahead.ts'
+import type { Processes } from './make-processes.ts'
 import { makeRepeats } from './make-repeats.ts'
 import { peerAnswers, startVerification, verificationAnswers } from './make-verification.ts'
 import type { Answers, NodeBasics } from './node-basics.ts'
 import type { NodeParts } from './node-parts.ts'
 
-export interface AgentParts extends NodeParts {
+export interface AgentParts extends NodeParts, Omit<Processes, 'queriesUntil'> {
   /** The peers that run on other machines. */
   readonly elsewhere: Pick<PeerTable, 'alive' | 'schedulable' | 'subscribe'>
-  readonly loadInterest: LoadInterest
   readonly toolchainsInUse: ToolchainsInUse
-  readonly followLibrary: string | undefined
-  /** The path of the native launcher. */
-  readonly launcher: string | undefined
-  readonly runInNode: RunInNode
-  readonly runInBackground: RunInNode
   readonly localSlots: Slots
   readonly lightSlots: Slots
   readonly cores: number
@@ -68,7 +60,6 @@ export interface AgentParts extends NodeParts {
   /** This node's own worker, for ahead-of-time compiles. */
   readonly own: AheadParts['own']
   readonly countedAhead: AheadParts['counted']
-  readonly builds: BuildStarter
   readonly answers: (ofAgent: Pick<AnswersComponents, 'ahead' | 'speculator' | 'tools'>) => Answers
 }
 
@@ -172,7 +163,11 @@ const isForCallsOnly = fields({ only: word('calls') })
 async function flush({ flushes }: NodeBasics, { jobs, shared }: NodeParts, args: unknown): Promise<{ flushed: true }> {
   await drainEvents() // A launcher may have exited just before the request.
   await jobs.exitedCallsCounted()
-  await (isForCallsOnly(args) ? shared.compiles.stored() : shared.quiet.suspendDuring(() => flushes.flush()))
+  const runSteps = async () => {
+    // In reverse order, as at shutdown, because a component hands work to those that were created before it.
+    for (const step of [...flushes].reverse()) await step()
+  }
+  await (isForCallsOnly(args) ? shared.compiles.stored() : shared.quiet.suspendDuring(runSteps))
   return { flushed: true }
 }
 

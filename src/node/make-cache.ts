@@ -183,13 +183,7 @@ function outboundStore({ results, blobs }: LocalStore, isPrivate: (key: ActionKe
   }
 }
 
-interface StorageParts {
-  readonly localStore: LocalStore
-  readonly rules: ResultRules
-  readonly self: string
-  readonly meshKey: Uint8Array | undefined
-  readonly encodePack: RemoteCacheComponents['encodePack']
-}
+type StorageParts = Pick<RemoteCacheComponents, 'localStore' | 'rules' | 'self' | 'meshKey' | 'encodePack'>
 
 /** Creates the remote storages of builds, and the parts that decide what goes to which. */
 function openStorages(basics: NodeBasics, parts: StorageParts) {

@@ -3,21 +3,12 @@ import { ROTATE_PROTOCOL } from '../protocols/key-rotation.ts'
 import { isRotationOrder, type KnownMember } from '../status/rotation.ts'
 import type { UnreachedPeer } from '../status/unreached.ts'
 import { hostOf, hostPortOf } from './libp2p/discovery-addresses.ts'
-import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
-import type { Answers, NodeBasics } from './node-basics.ts'
+import type { NodeBasics } from './node-basics.ts'
 import type { NodeParts } from './node-parts.ts'
 import { FirstMeetings, keyStore, receiveKey, rotateKey } from './rotation/key-rotation.ts'
-import type { RunningNode } from './running-node.ts'
-
-export interface Rotation extends Pick<RunningNode, 'rekeyed'> {
-  /** The mesh's unreached peers, without the advice to invite one that was excluded. */
-  readonly neighbours: Pick<Libp2pMesh, 'unreached' | 'look'>
-  /** Handlers for the requests of `hg mesh key rotate`. */
-  readonly answers: Answers
-}
 
 /** Lets the user and the other members replace the mesh key. */
-export function makeRotation(basics: NodeBasics, { mesh, peers, shared, membership }: NodeParts): Rotation {
+export function makeRotation(basics: NodeBasics, { mesh, peers, shared, membership }: NodeParts) {
   const { provenance } = shared
   const { clock, log, stateDirectory, stops } = basics
   const { promise: rekeyed, resolve: restart } = Promise.withResolvers<readonly string[]>()
@@ -75,14 +66,13 @@ export function makeRotation(basics: NodeBasics, { mesh, peers, shared, membersh
   }
   return {
     rekeyed,
+    /** The mesh's unreached peers, without the advice to invite one that was excluded. */
     neighbours: {
       unreached: () => explainExcluded(mesh.unreached(), members()),
       look: async () => explainExcluded(await mesh.look(), members()),
     },
-    answers: [
-      ['known-members', members],
-      ['rotate-key', rotate],
-    ],
+    /** Handlers for the requests of `hg mesh key rotate`. */
+    answers: Object.entries({ 'known-members': members, 'rotate-key': rotate }),
   }
 }
 

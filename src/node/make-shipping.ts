@@ -24,12 +24,9 @@ import { toolchainAnswers } from './toolchain-answers.ts'
 
 export interface ShippingParts extends NodeParts {
   readonly distrusted: DistrustedPeers
-  readonly sandboxHelper: string
   readonly contentFolder: string
   readonly isAvailable: () => boolean
   readonly isInstalled: (toolchain: ToolchainReference) => Promise<boolean>
-  /** Called when the announcement has to change. */
-  readonly changed: () => void
 }
 
 /** Sets up the shipping of toolchains. `inUse` is the client's half, and `shipped` the worker's, if it runs peers' compilers. */

@@ -27,9 +27,6 @@ export interface WorkerParts extends NodeParts {
   readonly onPeakMemory: (bytes: number) => void
   readonly clients: RecentClients
   readonly inputs: ByteBudget
-  readonly sandboxHelper: string
-  /** Called when the worker becomes able or unable to compile. */
-  readonly changed: () => void
 }
 
 /** Creates the worker, which compiles for peers, and its health check. */

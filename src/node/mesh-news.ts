@@ -3,7 +3,7 @@ import type { SavedStateComponents } from '../base/state/saved-state.ts'
 import { stateFile } from '../base/state/state-files.ts'
 import { SavedMap } from '../cache/saved-map.ts'
 import type { UnreachedPeer } from '../status/unreached.ts'
-import type { Rotation } from './make-rotation.ts'
+import type { Libp2pMesh } from './libp2p/libp2p-mesh.ts'
 import type { Answers, NodeBasics } from './node-basics.ts'
 import type { NodeParts } from './node-parts.ts'
 import { keyLocation } from './settings/key-location.ts'
@@ -77,7 +77,7 @@ function listed(names: readonly string[]): string {
 export function neighbourAnswers(
   { clock, log, settings, stateDirectory, stops }: NodeBasics,
   { mesh, membership, shared, cache }: NodeParts,
-  { neighbours }: Rotation,
+  neighbours: Pick<Libp2pMesh, 'unreached' | 'look'>,
 ): Answers {
   const news = new MeshNews({
     clock,

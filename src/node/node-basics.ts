@@ -45,8 +45,8 @@ export function makeBasics(settings: Settings, { stateDirectory, known, log, ver
     reports: new Reports({ stateDirectory }),
     /** Each component registers its shutdown step here. */
     stops: new ShutdownSteps(),
-    /** Each component that defers work registers a step here that finishes it. */
-    flushes: new Flushes(),
+    /** Each component that defers work adds a step that finishes it, so that a test need not poll for its effects. */
+    flushes: new Set<() => unknown>(),
   }
 }
 
@@ -55,21 +55,4 @@ export function fileAccess(clock: Clock) {
   const statTrust = new StatTrust({ clock })
   const treeFiles = systemSyncFiles(statTrust, clock)
   return { statTrust, treeFiles, table: new PathTable({ files: treeFiles, clock }) }
-}
-
-/**
- * Finishes a node's deferred work on request, so that a test can assert its effects without polling. The steps run in
- * reverse order, as at shutdown, because a component hands work to those that were created before it.
- */
-class Flushes {
-  readonly #steps: (() => unknown)[] = []
-
-  /** If `step` returns a promise, it is awaited before the next step runs. */
-  add(step: () => unknown): void {
-    this.#steps.push(step)
-  }
-
-  async flush(): Promise<void> {
-    for (const step of this.#steps.toReversed()) await step()
-  }
 }

@@ -26,9 +26,8 @@ import { answerPause, followAvailability, startAvailability } from './availabili
 import { gatheringOf } from './gathering.ts'
 import { joinMesh } from './join-mesh.ts'
 import { recordJoinTimes } from './join-times.ts'
-import { coreSpeed, cpuModel } from './machine/core-speed.ts'
 import { usableBytes } from './machine/load.ts'
-import { machineCpu } from './machine/machine-cpu.ts'
+import { coreSpeed, cpuModel, machineCpu } from './machine/machine-cpu.ts'
 import { MachineLoad } from './machine/machine-load.ts'
 import { machineMemory, memoryBytes } from './machine/machine-memory.ts'
 import { MemorySlots } from './machine/memory-slots.ts'
@@ -71,6 +70,7 @@ export async function startNode(settings: Settings, init: NodeInit): Promise<Run
 /** The composition root: creates the components, wires them together and starts them in order. */
 async function startParts(basics: NodeBasics, init: NodeInit): Promise<RunningNode> {
   const { sandboxHelper, followLibrary, launcher, pageFolder, builds } = init
+  const given = { sandboxHelper, followLibrary, launcher, pageFolder, builds }
   const { clock, random, log, settings, stateDirectory, version, stops } = basics
   const startedAt = clock.wallTime()
   const cpu = machineCpu(clock)
@@ -87,7 +87,7 @@ async function startParts(basics: NodeBasics, init: NodeInit): Promise<RunningNo
   }
   const lentSlots = new LentSlots({ slots, own: localSlots }, lending)
 
-  const { runInNode, runInBackground, queriesUntil } = makeProcesses(basics, launcher)
+  const { queriesUntil, ...runners } = makeProcesses(basics, launcher)
   const compilers = makeCompilers(basics, {
     queriesUntil,
     changed: () => {
@@ -124,18 +124,19 @@ async function startParts(basics: NodeBasics, init: NodeInit): Promise<RunningNo
   const network = { mesh, sessions, peers, membership }
   const shared = shareCache(basics, { ...network, cache, isBuilding, freeCores })
   const { privacy, whyUnsafe } = makePrivacy(basics, shared, membership, history)
-  const parts = { ...network, compilers, runner, cache, shared, privacy, jobs, history, recorder, lost, nameOf }
+  const loadInterest = new LoadInterest({ clock })
+  const changed = () => announcer.changed()
+  const records = { jobs, history, recorder, lost, nameOf }
+  const parts = { ...given, ...network, ...records, compilers, runner, cache, shared, privacy, loadInterest, changed }
   const rotation = makeRotation(basics, parts)
   const self = { id: mesh.self, coordinatorRole: settings.coordinatorRole, startedAt, user: process.getuid?.() }
   const coLocated = new CoLocatedNodes({ peers, self, isHere: (peer) => mesh.isHere(peer) })
   const availability = startAvailability(basics, coLocated, sandboxHelper)
   const isAvailable = () => availability.slots > 0
   const clients = new RecentClients({ clock })
-  const changed = () => announcer.changed()
   const inputs = new ByteBudget(Math.min(INPUTS_HELD_MAX_BYTES, INPUTS_HELD_MEMORY_SHARE * memoryBytes()))
   const { worker, health, shipping, ...offering } = makeWorker(basics, {
     ...parts,
-    sandboxHelper,
     inputs,
     slots: lentSlots,
     isAvailable,
@@ -144,7 +145,6 @@ async function startParts(basics: NodeBasics, init: NodeInit): Promise<RunningNo
     },
     onPeakMemory: (bytes) => memorySlots.record(bytes),
     clients,
-    changed,
   })
   const running = () => worker.running + localSlots.used
   const onLowMemory = () => worker.evictHeavy()
@@ -182,7 +182,6 @@ async function startParts(basics: NodeBasics, init: NodeInit): Promise<RunningNo
     httpPort,
   })
   const coordinator = new Coordinator({ peers, self })
-  const loadInterest = new LoadInterest({ clock })
   const announcer = new Announcer({ clock, log, mesh, peers, clients, loadInterest, describe })
   coordinator.subscribe(changed)
   for (const pool of [slots, localSlots]) pool.subscribe(() => announcer.loadChanged())
@@ -230,6 +229,7 @@ async function startParts(basics: NodeBasics, init: NodeInit): Promise<RunningNo
   }
   const { server, ahead, repeatedAt, sampling, forget, leaveToLaunchers } = await startAgent(basics, {
     ...parts,
+    ...runners,
     elsewhere,
     own: {
       self: mesh.self,
@@ -246,35 +246,27 @@ async function startParts(basics: NodeBasics, init: NodeInit): Promise<RunningNo
     },
     usableMemoryBytes: () => usableBytes(memory()),
     countedAhead: (change) => history.addAhead(change),
-    loadInterest,
     toolchainsInUse: shipping.inUse,
-    launcher,
-    runInNode,
-    runInBackground,
-    followLibrary,
     localSlots,
     lightSlots,
     cores: cpu.cores,
     processor,
     freeCores,
-    builds,
     answers: (ofAgent) => [
       ...(init.answers ?? []),
       ...shipping.answers,
       ...rotation.answers,
       ...storage,
       ['pause', (args) => answerPause(availability, args)],
-      ...neighbourAnswers(basics, parts, rotation),
+      ...neighbourAnswers(basics, parts, rotation.neighbours),
       ...answers({
         ...parts,
         ...ofAgent,
         clock,
-        builds,
         facts,
         mesh: seen,
         lastCall: lastCalls({ jobs, history, cache: shared.compiles }),
         activity: activity.forUser,
-        loadInterest,
         toolchains: { ...compilers, unidentified: () => compilers.toolchains.unidentified() },
         lookAround: () => void mesh.refresh(),
         stop: () => ending.resolve('done'),
@@ -306,7 +298,6 @@ async function startParts(basics: NodeBasics, init: NodeInit): Promise<RunningNo
       status: () => nodeStatus(facts(), seen()),
       process,
     },
-    pageFolder,
   })
   stops.add(() => compilers.watch.stop())
   await compilers.watch.start()

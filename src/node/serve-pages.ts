@@ -24,8 +24,6 @@ export interface PagesParts extends NodeParts {
   readonly activity: ReturnType<typeof shareActivity>
   readonly headers: HeaderCostsComponents
   readonly metrics: MetricsComponents
-  /** Directory of the built web page. */
-  readonly pageFolder: string
   /** Called when another tool uses the cache. */
   readonly used: () => void
 }

@@ -3,7 +3,7 @@ import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import { readTarget, TARGET_NAMES, type Target } from '../../toolchain/targets.ts'
 import { EQUIVALENTS } from '../cc/equivalents.ts'
 import { HELP_FLAG } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { type CommandError, usageError } from '../exit-codes.ts'
 import { firstSentence, helpTable } from '../help.ts'
 import { TARGET_OPTION } from './target-option.ts'
 
@@ -145,7 +145,7 @@ export function parseHgbuild(argv: readonly string[], cwd: string): HgbuildCall 
     const option = OPTIONS.find(({ names }) => names.includes(name))
     if (option === undefined) throw unknownOption(name)
     if (option.value !== undefined) {
-      if (equals >= 0) throw new CommandError(EXIT.usage, `${name} takes no value`, 'see `hgbuild --help`')
+      if (equals >= 0) throw usageError(`${name} takes no value`, 'see `hgbuild --help`')
       variables[option.variable] = option.value
       continue
     }
@@ -176,10 +176,16 @@ function unknownOption(name: string): CommandError {
   const meant = nearest(name, longNames)
   const misplaced = 'options of your build go after its command, as in `hgbuild make -j8`; see `hgbuild --help`'
   const hint = meant === undefined ? misplaced : `did you mean ${meant}?`
-  return new CommandError(EXIT.usage, `hgbuild has no option ${name}`, EQUIVALENTS.get(name) ?? hint)
+  return usageError(`hgbuild has no option ${name}`, EQUIVALENTS.get(name) ?? hint)
 }
 
 function badValue(name: string, value: string | undefined, argument: string): CommandError {
   const message = value === undefined || value === '' ? `${name} has no value` : `${name} cannot be '${value}'`
-  return new CommandError(EXIT.usage, message, `write ${name}=${argument}`)
+  return usageError(message, `write ${name}=${argument}`)
 }
+
+/** The first word of each command of `hg`. Importing the commands themselves would slow down `hgbuild`. */
+export const HG_COMMANDS: readonly string[] =
+  'builds cache completion config doctor headers jobs local-only mesh network node pause peer peers resume selftest service shell-init stats toolchains top uninstall watch why'.split(
+    ' ',
+  )

@@ -1,4 +1,4 @@
-import { existsSync, lstatSync, type Stats, statSync } from 'node:fs'
+import { existsSync, lstatSync, statSync } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import { sha256 } from '../../base/data/digest.ts'
 import { added, cleanText, fields, flag, list, number, type Shaped, text } from '../../base/data/shape.ts'
@@ -167,15 +167,8 @@ function changesOf(before: NodeJS.ProcessEnv, after: NodeJS.ProcessEnv): readonl
 
 const MAY_BE_ABSENT = { throwIfNoEntry: false } as const
 
-export interface StampedFiles {
-  /** A digest of `stats`. */
-  readonly stamp: string
-  readonly stats: readonly (Stats | undefined)[]
-  /** The time of the latest change. */
-  readonly changedAt: number
-}
-
-export function stampFiles(files: readonly string[]): StampedFiles {
+/** `stamp` is a digest of the files' metadata, and `changedAt` the time of their latest change. */
+export function stampFiles(files: readonly string[]) {
   const stats = files.map((file) => ifThere(() => statSync(file, MAY_BE_ABSENT) ?? lstatSync(file, MAY_BE_ABSENT)))
   const stamps = stats.map((stat) => stat && statStamp(stat))
   const changes = stats.map((stat) => Math.max(stat?.mtimeMs ?? 0, stat?.ctimeMs ?? 0))

@@ -69,13 +69,7 @@ function missedCrates(build: MissedCompilesInit): string | undefined {
     : `${env[variable]} hid cargo’s compiles from the mesh; ${SUMMARY_ADVICE['cargo-variable'](variable)}`
 }
 
-interface Setup {
-  readonly compiler?: string | undefined
-  readonly remedy: string
-  readonly hasOtherCache: boolean
-}
-
-function readSetup(folder: string): Setup {
+function readSetup(folder: string) {
   const cache = textOf(join(folder, 'CMakeCache.txt'))
   if (cache !== undefined) {
     return {

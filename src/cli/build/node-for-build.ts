@@ -6,7 +6,7 @@ import type { NodeStatus } from '../../status/snapshot.ts'
 import { isForWindows, type Target } from '../../toolchain/targets.ts'
 import { isAnything, type NodeClient } from '../agent-client.ts'
 import type { Context } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { CommandError, commandFailed, EXIT } from '../exit-codes.ts'
 import { type EnsuredNode, type EnsureNodeInit, ensureNode } from '../nodes/ensure-node.ts'
 import { hasEnded } from '../nodes/processes.ts'
 
@@ -95,7 +95,7 @@ export async function requirePeerForTarget(
     await clock.sleep(POLL_MS)
   }
   const why = `--target=${name} is not possible: neither this machine nor any peer can build for ${name}`
-  throw new CommandError(EXIT.failed, why, hint)
+  throw commandFailed(why, hint)
 }
 
 /** The suffix of Debian's cross compiler packages for a triple; undefined if there are none. */

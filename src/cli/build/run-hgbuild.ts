@@ -18,8 +18,7 @@ import { LIKELY_COMPILER } from '../../status/node-fit.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
 import { MADE_BY_PEERS } from '../../toolchain/targets.ts'
 import { type AskAgent, isAnything } from '../agent-client.ts'
-import { HG_COMMANDS } from '../equivalents.ts'
-import { CommandError, EXIT, printError } from '../exit-codes.ts'
+import { CommandError, commandFailed, EXIT, printError } from '../exit-codes.ts'
 import type { EnsuredNode } from '../nodes/ensure-node.ts'
 import { otherVersionNotice } from '../nodes/other-version.ts'
 import { nativeRemedy } from '../package-folder.ts'
@@ -35,7 +34,7 @@ import { writeRecords } from './build-records.ts'
 import { finishStorage } from './build-storage.ts'
 import { NODE_RESTARTED, printSummary } from './build-summary.ts'
 import { type CacheCommandsInit, cachesCommands, whyCommandsAreNotCached } from './cache-commands.ts'
-import { hgbuildHelp, parseHgbuild } from './hgbuild-options.ts'
+import { HG_COMMANDS, hgbuildHelp, parseHgbuild } from './hgbuild-options.ts'
 import { assignments, describeBuild } from './known-build.ts'
 import { withNinjaJobs } from './ninja-jobs.ts'
 import { type BuildNode, nodeForBuild, requirePeerForTarget, unsafeNode } from './node-for-build.ts'
@@ -117,8 +116,7 @@ async function runWithMesh(components: HgbuildComponents, init: HgbuildInit, cal
   const report = (line: string) =>
     printsMessages({ ...init, env }, call.command) ? terminal.err(`hybridgrid: ${line}\n`) : undefined
   if (call.elsewhere !== undefined && !allowsRemote(Object.entries(env))) {
-    throw new CommandError(
-      EXIT.failed,
+    throw commandFailed(
       `no local compiler can build for ${call.elsewhere.name}, and --no-remote rules out peers`,
       'leave out --no-remote and unset HG_REMOTE, or install a cross compiler on this machine',
     )

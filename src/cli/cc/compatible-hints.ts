@@ -9,14 +9,8 @@ import {
 } from '../../tools/cc/compatible/probe-listing.ts'
 import { isClang } from '../../tools/cc/toolchain/llvm-version.ts'
 import type { AskAgent } from '../agent-client.ts'
-import { listed } from '../terminal/wording.ts'
+import { listed, type Notice } from '../terminal/wording.ts'
 import { installClang } from './install-clang.ts'
-
-/** Why peers without this machine's compiler do not help, and what would change that. */
-export interface CompatibleHint {
-  readonly problem: string
-  readonly hint: string
-}
 
 type Machine = Pick<WorkerStatus, 'name' | 'os' | 'toolchains' | 'withdrawn'>
 
@@ -41,7 +35,7 @@ export function hasClang({ toolchains }: Pick<Machine, 'toolchains'>, major: num
 }
 
 /** Why no compiler is compatible with a clang whose version of LLVM is not known. */
-export function unknownVersionHint(version: string): CompatibleHint {
+export function unknownVersionHint(version: string): Notice {
   return {
     problem: `no compatible compiler qualifies: hybridgrid does not know which version of LLVM this machine’s ${version} is based on`,
     hint: COMPATIBLE_ADVICE['known-clang'],
@@ -49,7 +43,7 @@ export function unknownVersionHint(version: string): CompatibleHint {
 }
 
 /** What the user has to install and to switch on, so that the peers can help. */
-function setupHint(view: CompatibleView): CompatibleHint | undefined {
+function setupHint(view: CompatibleView): Notice | undefined {
   const { self, peers, probes, isOptedIn, clang = firstClang(self) } = view
   // A node lists no compilers before it has identified them.
   if (peers.length === 0 || (clang === undefined && self.toolchains.length === 0)) return undefined
@@ -83,7 +77,7 @@ function firstClang({ toolchains }: Machine): OwnClang | undefined {
 }
 
 /** Why the peer's compilers have not qualified: one hint for each kind of compile that none of them may do. */
-export function failureHints(peer: Machine, probes: readonly ProbeStatus[]): readonly CompatibleHint[] {
+export function failureHints(peer: Machine, probes: readonly ProbeStatus[]): readonly Notice[] {
   const own = probesAt(peer, probes)
   const kinds = Map.groupBy(own, ({ language, lto }) => `${language.toUpperCase()}${lto === 'none' ? '' : ' with LTO'}`)
   return [...kinds].flatMap(([kind, ofKind]) => {
@@ -110,11 +104,7 @@ export function failureHints(peer: Machine, probes: readonly ProbeStatus[]): rea
 }
 
 /** Why a peer does not offer a compiler that it has, and that could help this machine. */
-export function withdrawalHint(
-  peer: Machine,
-  self: Machine,
-  major = firstClang(self)?.llvmMajor,
-): CompatibleHint | undefined {
+export function withdrawalHint(peer: Machine, self: Machine, major = firstClang(self)?.llvmMajor): Notice | undefined {
   const withdrawn = peer.withdrawn?.find(
     ({ id, llvmMajor }) =>
       self.toolchains.some((own) => own.id === id) || (major && llvmMajor === major && !hasClang(peer, major)),
@@ -147,7 +137,7 @@ export const COMPATIBLE_ADVICE = {
 } as const
 
 /** All kinds of hints, each once. */
-export function compatibleHints(view: CompatibleView): readonly CompatibleHint[] {
+export function compatibleHints(view: CompatibleView): readonly Notice[] {
   const withdrawal = (peer: Machine) => withdrawalHint(peer, view.self, view.clang?.llvmMajor)
   const setup = setupHint({ ...view, peers: view.peers.filter((peer) => withdrawal(peer) === undefined) })
   const all = [

@@ -14,7 +14,7 @@ import { restrictProducers } from '../../scheduler/peers/provenance.ts'
 import { isArchiveProgress } from '../../status/storage-listing.ts'
 import { withStoppedCache } from '../cache-access.ts'
 import { type Command, type CommandCall, type Context, JSON_FLAG, option, printResult } from '../command.ts'
-import { answered, CommandError, EXIT } from '../exit-codes.ts'
+import { answered, commandFailed, usageError } from '../exit-codes.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'
 import { byteSize, counted } from '../terminal/wording.ts'
 
@@ -62,13 +62,9 @@ const REQUEST_ID_BYTES = 8
 /** Has the node run the task, or runs it here if there is none. */
 async function runTask(task: ArchiveTask['task'], { argument }: CommandCall, context: Context): Promise<ArchiveCounts> {
   const { ask, cwd, random, interrupted } = context
-  if (!argument) throw new CommandError(EXIT.usage, 'no file was named', 'name one, such as hg-cache.bin')
+  if (!argument) throw usageError('no file was named', 'name one, such as hg-cache.bin')
   if (argument === '-')
-    throw new CommandError(
-      EXIT.usage,
-      'an archive cannot be standard input or output',
-      'name a file, such as hg-cache.bin',
-    )
+    throw usageError('an archive cannot be standard input or output', 'name a file, such as hg-cache.bin')
   const file = resolveUserPath(cwd, argument)
   const request = { id: random.hex(REQUEST_ID_BYTES), task, file, cwd, umask: process.umask() }
   await requireSharedPath(task === 'import' ? file : dirname(file), context)
@@ -79,7 +75,7 @@ async function runTask(task: ArchiveTask['task'], { argument }: CommandCall, con
   if (progress === undefined) return runWithoutNode(request, context)
   while (progress.done === undefined) {
     if (progress.error !== undefined) throw new ArchiveError({ code: 'ARCHIVE_REFUSED' }, progress.error)
-    if (interrupted.aborted) throw new CommandError(EXIT.failed, 'interrupted', 'the node finishes the work by itself')
+    if (interrupted.aborted) throw commandFailed('interrupted', 'the node finishes the work by itself')
     progress = answered(await ask('cache-archive', isArchiveProgress, request))
   }
   return progress.done
@@ -91,8 +87,7 @@ async function requireSharedPath(path: string, { ask }: Context): Promise<void> 
   // Without a node, or with one that fails, the task's own request says so.
   const isShared = await ask('sees', flag, { places: [seenLocally(path)] }).catch(() => undefined)
   if (isShared !== false) return
-  throw new CommandError(
-    EXIT.failed,
+  throw commandFailed(
     `the node does not see the same ${path} as this command`,
     'name a file in a directory that both see, such as the project’s, or run `hg node stop` first',
   )
@@ -117,8 +112,7 @@ async function runWithoutNode(task: ArchiveTask, context: Context): Promise<Arch
     const components = { clock, log: silentLog, rules }
     const saved = (name: StateFileName) => ({ ...components, file: stateFile(silentLog, stateDirectory, name) })
     const distrusted = new DistrustedPeers(saved('distrusted-peers.cbor'))
-    if (distrusted.isUnreadable)
-      throw new CommandError(EXIT.failed, 'the list of blocked machines cannot be read', 'see `hg doctor`')
+    if (distrusted.isUnreadable) throw commandFailed('the list of blocked machines cannot be read', 'see `hg doctor`')
     const ignores = (author: string) => distrusted.has(author)
     const readOnly = { ...signatures, sign: () => Promise.reject(new Error('only a node signs notices')) }
     const notices = new NoticeBoard({ ...saved('notices.cbor'), self: '', signatures: readOnly, ignores })
@@ -126,7 +120,7 @@ async function runWithoutNode(task: ArchiveTask, context: Context): Promise<Arch
     const packs = stoppedPacks(context, stopped, settings.name)
     const parts = { ...stopped, meshKey, signatures, markedKeys, packs }
     return runArchiveTask(parts, task, interrupted).catch((error: unknown) => {
-      throw interrupted.aborted ? new CommandError(EXIT.failed, 'interrupted', 'run it again') : error
+      throw interrupted.aborted ? commandFailed('interrupted', 'run it again') : error
     })
   })
 }

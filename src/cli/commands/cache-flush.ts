@@ -6,7 +6,7 @@ import { wholeNumber } from '../../node/settings/setting-kinds.ts'
 import { isPostponedUploads, type StorageStatus } from '../../status/storage-listing.ts'
 import { flushStorage, isRefused } from '../build/build-storage.ts'
 import { type Command, type Context, option } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed } from '../exit-codes.ts'
 import { ensureNode } from '../nodes/ensure-node.ts'
 import { numberFlag } from '../number-flag.ts'
 import { packageVersion } from '../package-folder.ts'
@@ -30,12 +30,12 @@ export const cacheFlush: Command = {
     if (status?.mode === 'read-write' && (status.pending > 0 || !status.isSettled)) {
       const [notice] = storageNotices(status, 0)
       const problem = [unfinishedUploads(status), ...(notice ? [notice.problem] : [])].join(': ')
-      throw new CommandError(EXIT.failed, problem, notice?.hint ?? 'run it again, or raise --timeout')
+      throw commandFailed(problem, notice?.hint ?? 'run it again, or raise --timeout')
     }
     const [left] = (await ask('postponed-uploads', isPostponedUploads, named)) ?? []
     if (left !== undefined) {
       const problem = unfinishedUploads({ url: left.url || 'a bucket', pending: left.count })
-      throw new CommandError(EXIT.failed, problem, 'run this with the HG_CACHE_REMOTE and AWS settings of that build')
+      throw commandFailed(problem, 'run this with the HG_CACHE_REMOTE and AWS settings of that build')
     }
     if (!status || status.mode === 'read-only') {
       const why = status === undefined ? 'no node is running' : 'the node has no storage to write to'
@@ -52,5 +52,5 @@ async function startNodeIfNeeded(context: Context): Promise<void> {
   if (decodeUnsent(saved, context.clock.wallTime()).length === 0) return
   const node = await ensureNode(context, { ...context, version: packageVersion, waiting: () => undefined })
   if (node.kind === 'none')
-    throw new CommandError(EXIT.failed, `uploads remain, and no node could be started: ${node.why}`, 'see `hg doctor`')
+    throw commandFailed(`uploads remain, and no node could be started: ${node.why}`, 'see `hg doctor`')
 }

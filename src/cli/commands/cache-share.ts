@@ -3,7 +3,7 @@ import { ifThere } from '../../base/files/if-there.ts'
 import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import type { SharingSetup } from '../../tools/definition.ts'
 import { type Command, option } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed, usageError } from '../exit-codes.ts'
 
 export const cacheShare: Command = {
   words: ['cache', 'share'],
@@ -17,7 +17,7 @@ export const cacheShare: Command = {
     const directory = (name: unknown) => {
       const path = resolveUserPath(cwd, String(name))
       if (ifThere(() => statSync(path).isDirectory())) return path
-      throw new CommandError(EXIT.usage, `'${name}' is not a directory`, 'see `hg cache share --help`')
+      throw usageError(`'${name}' is not a directory`, 'see `hg cache share --help`')
     }
     const request = {
       cwd: directory(argument),
@@ -26,8 +26,7 @@ export const cacheShare: Command = {
     }
     const setups = Object.values(TOOLS).flatMap((tool) => tool.sharingSetup?.(request) ?? [])
     if (setups.length === 0)
-      throw new CommandError(
-        EXIT.failed,
+      throw commandFailed(
         `no build files were found for ${request.cwd}`,
         'name the build directory, or see “A team” in docs/recipes.md for other build systems',
       )

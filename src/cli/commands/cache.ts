@@ -3,7 +3,7 @@ import type { MaintenanceProgress, MaintenanceTask } from '../../cache/store/cac
 import type { CacheStatus } from '../../status/cache-listing.ts'
 import { type CacheAccess, withCache } from '../cache-access.ts'
 import { type Command, type Context, JSON_FLAG, printResult } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed } from '../exit-codes.ts'
 import { type Paint, PLAIN } from '../terminal/paint.ts'
 import { factTable } from '../terminal/text-table.ts'
 import { byteSize, counted } from '../terminal/wording.ts'
@@ -91,11 +91,7 @@ async function runMaintenance(
   while (progress.running || !isMine()) {
     await pause(clock, POLL_MS, interrupted)
     if (interrupted.aborted)
-      throw new CommandError(
-        EXIT.failed,
-        `interrupted after ${progress.done} of ${progress.total} files`,
-        'run it again',
-      )
+      throw commandFailed(`interrupted after ${progress.done} of ${progress.total} files`, 'run it again')
     progress = isMine() ? await cache.progress() : await cache.begin(chore)
   }
   return progress

@@ -1,7 +1,7 @@
 import { BUILD_OPTION_NAMES } from '../build/hgbuild-options.ts'
 import type { Command } from '../command.ts'
 import { hgPrograms } from '../command-name.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { usageError } from '../exit-codes.ts'
 
 /** Creates the `hg completion` command. `all` is a function because the list includes this command. */
 export const completionOf = (all: () => readonly Command[]): Command => ({
@@ -14,9 +14,7 @@ export const completionOf = (all: () => readonly Command[]): Command => ({
   to ~/.config/fish/config.fish  hg completion fish | source`,
   flags: [],
   run: async ({ argument }, { terminal, env }) => {
-    if (!isShell(argument)) {
-      throw new CommandError(EXIT.usage, 'no shell was given', `write \`hg completion ${SHELLS.join('|')}\``)
-    }
+    if (!isShell(argument)) throw usageError('no shell was given', `write \`hg completion ${SHELLS.join('|')}\``)
     const names = hgPrograms(env).other === undefined ? ['hg', 'hybridgrid'] : ['hybridgrid'] // Mercurial keeps its own.
     terminal.out(completionScript(argument, all(), names))
   },

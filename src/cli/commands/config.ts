@@ -17,7 +17,7 @@ import { NAMED_SETTINGS, SETTINGS } from '../../node/settings/settings-table.ts'
 import { ENCODING_HINT } from '../../node/settings/text-file.ts'
 import { OPTED_IN } from '../cc/compatible-hints.ts'
 import { type Command, type Context, JSON_FLAG, printResult } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { usageError } from '../exit-codes.ts'
 import { asDirectoryOwner } from '../nodes/directory-owner.ts'
 import { nodeSettings, settingsSources, settingsWarnings } from '../nodes/node-settings.ts'
 import { isRunningSettings } from '../nodes/settings-answers.ts'
@@ -105,7 +105,7 @@ export const configList: Command = {
 
 function required(key: string | undefined, example: string): string {
   if (key) return key
-  throw new CommandError(EXIT.usage, 'no setting was named', `name one, as in \`hg config ${example}\``)
+  throw usageError('no setting was named', `name one, as in \`hg config ${example}\``)
 }
 
 /** A file with errors takes only changes to the lines that it has, so that they can be corrected one by one. */

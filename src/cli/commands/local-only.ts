@@ -5,7 +5,7 @@ import { messageOf } from '../../base/errors.ts'
 import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import { systemMarkerFiles as files, MARKER_NAME, markersOver, projectRoot } from '../../execution/privacy/marker.ts'
 import { type Command, type CommandCall, type Context, JSON_FLAG, printResult } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { type CommandError, commandFailed, usageError } from '../exit-codes.ts'
 
 const MARKER_TEXT = `# hybridgrid keeps everything in and below this directory on the machine that builds it.
 # Only the name of this file counts, not its content. \`hg local-only off\` removes it.
@@ -58,18 +58,18 @@ export const localOnlyStatus: Command = {
 function folderOf({ argument = '.' }: CommandCall, { cwd }: Context): string {
   const folder = resolveUserPath(cwd, argument)
   if (existsSync(folder) && statSync(folder).isDirectory()) return files.realPath(folder)
-  throw new CommandError(EXIT.usage, `'${argument}' is not a directory`, 'name the root directory of the project')
+  throw usageError(`'${argument}' is not a directory`, 'name the root directory of the project')
 }
 
 function markedAbove(folder: string, marker: string): CommandError {
   const hint = `run \`hg local-only off\` in ${dirname(marker)} to release everything below it`
-  return new CommandError(EXIT.failed, `${folder} is still local-only because of ${marker}`, hint)
+  return commandFailed(`${folder} is still local-only because of ${marker}`, hint)
 }
 
 function change(marker: string, work: () => void): void {
   try {
     work()
   } catch (error) {
-    throw new CommandError(EXIT.failed, `cannot change ${marker}: ${messageOf(error)}`, 'check its permissions')
+    throw commandFailed(`cannot change ${marker}: ${messageOf(error)}`, 'check its permissions')
   }
 }

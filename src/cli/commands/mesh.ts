@@ -5,7 +5,7 @@ import { newMeshKey } from '../../node/settings/mesh-key.ts'
 import { isInvitation } from '../../status/invitation.ts'
 import { isAnything } from '../agent-client.ts'
 import { type Command, type Context, JSON_FLAG, option } from '../command.ts'
-import { answered, CommandError, EXIT } from '../exit-codes.ts'
+import { answered, usageError } from '../exit-codes.ts'
 import { asDirectoryOwner } from '../nodes/directory-owner.ts'
 import { invitationNotice, TRUST_NOTICE } from '../nodes/invitation-notices.ts'
 import { joinWithCode, parseInviterAddress, typedCode } from '../nodes/join-with-code.ts'
@@ -94,8 +94,7 @@ export const network: Command = {
   joinsWords: true,
   flags: [JSON_FLAG],
   run: async () => {
-    throw new CommandError(
-      EXIT.usage,
+    throw usageError(
       'every mesh has a key, so there is no list of trusted networks',
       'add machines with `hg mesh invite` and `hg mesh join CODE`, or start them with `hg node start --trust-network`',
     )

@@ -6,7 +6,7 @@ import { fields, number, text } from '../../base/data/shape.ts'
 import { wholeNumber } from '../../node/settings/setting-kinds.ts'
 import { dayOf } from '../../status/history/day-counts.ts'
 import { type Command, option } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed } from '../exit-codes.ts'
 import { logFile } from '../nodes/state-directory.ts'
 import { numberFlag } from '../number-flag.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
@@ -33,7 +33,7 @@ export const nodeLogs: Command = {
     const path = logFile(stateDirectory)
     let at = await sizeOf(path)
     if (at === undefined) {
-      throw new CommandError(EXIT.failed, `there is no log in ${stateDirectory}`, 'start a node with `hg node start`')
+      throw commandFailed(`there is no log in ${stateDirectory}`, 'start a node with `hg node start`')
     }
     const tail = linesOf(await readFrom(path, Math.max(0, at - TAIL_BYTES), at))
     for (const line of lines === 0 ? [] : tail.slice(-lines)) terminal.out(`${shownLine(line, paint)}\n`)

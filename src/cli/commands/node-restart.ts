@@ -8,7 +8,7 @@ import { NAMED_SETTINGS, SETTINGS } from '../../node/settings/settings-table.ts'
 import { newerDirectoryFormat, refuseNewerFormat } from '../../node/settings/stored-formats.ts'
 import { type AskAgent, agentOf, askList } from '../agent-client.ts'
 import type { Command, Context } from '../command.ts'
-import { answered, CommandError, EXIT } from '../exit-codes.ts'
+import { answered, type CommandError, commandFailed } from '../exit-codes.ts'
 import { notStarted, startDetached } from '../nodes/detach.ts'
 import { type FrozenStatus, isFrozenStatus, isOwnBackgroundNode } from '../nodes/other-version.ts'
 import { environmentOf, processAlive } from '../nodes/processes.ts'
@@ -88,7 +88,7 @@ function wordsFor({ flag, shape }: Setting<unknown>, value: unknown): readonly s
 
 function notRestarted({ name }: FrozenStatus, problem: string): CommandError {
   const hint = 'correct that, or run `hg node stop` and `hg node start`'
-  return new CommandError(EXIT.failed, `node ${name} was not restarted: ${problem}`, hint)
+  return commandFailed(`node ${name} was not restarted: ${problem}`, hint)
 }
 
 /** A line for each port that the node has had to choose by itself. */

@@ -1,7 +1,7 @@
 import { ifThere } from '../../base/files/if-there.ts'
 import { isAnything, isSilence } from '../agent-client.ts'
 import type { Command, Context } from '../command.ts'
-import { CommandError, EXIT, noNode } from '../exit-codes.ts'
+import { commandFailed, noNode } from '../exit-codes.ts'
 import { cancelDeferredNode } from '../nodes/ensure-node.ts'
 import { type FrozenStatus, isFrozenStatus } from '../nodes/other-version.ts'
 import { hasEnded } from '../nodes/processes.ts'
@@ -52,11 +52,7 @@ export async function endNode(context: Context, pid: number, status: FrozenStatu
   if (await hasEnded(clock, pid, REPORT_AFTER_MS)) return node
   terminal.err(`waiting for ${node} (process ${pid}) to end\n`)
   if (await hasEnded(clock, pid, TIMEOUT_MS)) return node
-  throw new CommandError(
-    EXIT.failed,
-    `${node} has not stopped after ${TIMEOUT_MS / 1000} s`,
-    `end it with \`kill ${pid}\``,
-  )
+  throw commandFailed(`${node} has not stopped after ${TIMEOUT_MS / 1000} s`, `end it with \`kill ${pid}\``)
 }
 
 /** Retries a query while the node is running but not answering. */

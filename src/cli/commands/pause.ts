@@ -4,7 +4,7 @@ import { type Pause, pauseFile } from '../../node/settings/pause-file.ts'
 import { unavailableLabel } from '../../status/machine-jobs.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
 import type { Command, Context } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed, usageError } from '../exit-codes.ts'
 import { startsNode, withStartLock } from '../nodes/start-lock.ts'
 import { makeStateDirectory } from '../nodes/state-directory.ts'
 import { dayAndTime } from '../terminal/wording.ts'
@@ -56,8 +56,7 @@ async function setPause(context: Context, wanted: Pause | null): Promise<void> {
       await withStartLock({ ...context, starts: startsNode, waiting }, stateDirectory, tellNode, interrupted)
   }
   if (problem !== null)
-    throw new CommandError(
-      EXIT.failed,
+    throw commandFailed(
       `the change cannot be saved: ${problem}`,
       `check the free space and the permissions of ${stateDirectory}`,
     )
@@ -76,5 +75,5 @@ export function parseDuration(typed: string): number {
   const parts = [...text.matchAll(PART)]
   const ms = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit.charAt(0)] ?? 0), 0)
   if (ms > 0 && parts.map(([part]) => part).join('') === text) return ms
-  throw new CommandError(EXIT.usage, `'${typed}' is not a duration`, 'give a number with a unit, such as 30m, 2h or 1d')
+  throw usageError(`'${typed}' is not a duration`, 'give a number with a unit, such as 30m, 2h or 1d')
 }

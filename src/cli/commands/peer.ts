@@ -2,7 +2,7 @@ import { printable } from '../../base/data/printable.ts'
 import { fields, text } from '../../base/data/shape.ts'
 import { isPeerMatches } from '../../status/distrust-listing.ts'
 import type { Command, CommandCall, Context } from '../command.ts'
-import { answered, CommandError, EXIT } from '../exit-codes.ts'
+import { answered, commandFailed, usageError } from '../exit-codes.ts'
 
 export const peerBlock: Command = {
   words: ['peer', 'block'],
@@ -37,18 +37,14 @@ const isAnswer = (value: unknown) => isPeerMatches(value) || isNotSaved(value)
 
 /** Has the node block or unblock the machine that the argument names. Resolves to its printable name. */
 async function changePeer(verb: keyof typeof NO_MATCH, { argument }: CommandCall, { ask }: Context): Promise<string> {
-  if (argument === undefined) {
-    throw new CommandError(EXIT.usage, 'no machine was named', `name one, as in \`hg peer ${verb} pi\``)
-  }
+  if (argument === undefined) throw usageError('no machine was named', `name one, as in \`hg peer ${verb} pi\``)
   const matches = answered(await ask(`${verb}-peer`, isAnswer, { peer: argument }))
-  if (isNotSaved(matches))
-    throw new CommandError(EXIT.failed, `the change was not saved: ${matches.notSaved}`, 'see `hg doctor`')
+  if (isNotSaved(matches)) throw commandFailed(`the change was not saved: ${matches.notSaved}`, 'see `hg doctor`')
   const [match, ...others] = matches
-  if (match === undefined)
-    throw new CommandError(EXIT.failed, NO_MATCH[verb](argument), '`hg peers` lists the machines')
+  if (match === undefined) throw commandFailed(NO_MATCH[verb](argument), '`hg peers` lists the machines')
   if (others.length > 0) {
     const hint = `give its id instead: ${matches.map(({ id }) => printable(id)).join(' or ')}`
-    throw new CommandError(EXIT.failed, `${matches.length} machines are named ${argument}`, hint)
+    throw commandFailed(`${matches.length} machines are named ${argument}`, hint)
   }
   return printable(match.name)
 }

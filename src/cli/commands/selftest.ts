@@ -2,7 +2,7 @@ import { resolve } from 'node:path'
 import type { NodeStatus } from '../../status/snapshot.ts'
 import { isAnything } from '../agent-client.ts'
 import { type Command, type CommandCall, type Context, JSON_FLAG, option } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { CommandError, EXIT, usageError } from '../exit-codes.ts'
 import { ensureNode } from '../nodes/ensure-node.ts'
 import { hasEnded } from '../nodes/processes.ts'
 import { packageVersion } from '../package-folder.ts'
@@ -56,15 +56,15 @@ Example: hg selftest --project ~/src/lua -- make -j4`,
 function readOptions({ flags, trailing: command = [] }: CommandCall, cwd: string): Omit<SelftestInit, 'marker'> {
   const { json, markdown, compiler, project } = flags
   if (json === true && markdown === true) {
-    throw new CommandError(EXIT.usage, '--json and --markdown exclude each other', 'choose one of them')
+    throw usageError('--json and --markdown exclude each other', 'choose one of them')
   }
   if (typeof compiler === 'string' && !isCompilerName(compiler)) {
     const hint = 'name gcc or clang, as in `--compiler clang-19`'
-    throw new CommandError(EXIT.usage, `--compiler cannot be '${compiler}'`, hint)
+    throw usageError(`--compiler cannot be '${compiler}'`, hint)
   }
   if ((typeof project === 'string') !== command.length > 0) {
     const message = command.length === 0 ? '--project needs a build command' : 'a build command needs --project'
-    throw new CommandError(EXIT.usage, message, 'write `hg selftest --project DIR -- make -j4`')
+    throw usageError(message, 'write `hg selftest --project DIR -- make -j4`')
   }
   return {
     compiler: typeof compiler !== 'string' ? undefined : /[\\/]/.test(compiler) ? resolve(cwd, compiler) : compiler,

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { namesFile, type StorageEnvironment, storageEnvironment } from '../../cache/remote/storage-environment.ts'
 import { keyLocation } from '../../node/settings/key-location.ts'
 import { type Command, type Context, JSON_FLAG, option, printResult } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed } from '../exit-codes.ts'
 import { otherOwner } from '../nodes/directory-owner.ts'
 import { aloneNotice } from '../nodes/invitation-notices.ts'
 import { nodeSettings, SETTING_FLAGS } from '../nodes/node-settings.ts'
@@ -26,8 +26,7 @@ export const serviceInstall: Command = {
     const scope = scopeOf(flags)
     const plan = planFor(flags, context)
     if (scope === 'user' && otherOwner(plan.file) !== undefined) {
-      throw new CommandError(
-        EXIT.failed,
+      throw commandFailed(
         `root cannot install a service for another user (${plan.file})`,
         'run this command without sudo, or add --system',
       )
@@ -78,11 +77,7 @@ export const serviceStatus: Command = {
 function planFor(flags: Readonly<Record<string, unknown>>, context: Context): ServicePlan {
   const plan = localServicePlan(context, scopeOf(flags))
   if (plan !== undefined) return plan
-  throw new CommandError(
-    EXIT.failed,
-    'this kind of service is not supported on this system',
-    'use `hg node start --detach`',
-  )
+  throw commandFailed('this kind of service is not supported on this system', 'use `hg node start --detach`')
 }
 
 function scopeOf(flags: Readonly<Record<string, unknown>>): 'user' | 'system' {
@@ -93,8 +88,7 @@ function scopeOf(flags: Readonly<Record<string, unknown>>): 'user' | 'system' {
 function refuseClosed(files: readonly string[]): void {
   const closed = closedToOthers(files)
   if (closed === undefined) return
-  throw new CommandError(
-    EXIT.failed,
+  throw commandFailed(
     `${closed} is not readable by other users, and the system service runs as another user`,
     'install Node and hybridgrid for all users, for example under /usr',
   )
@@ -108,8 +102,7 @@ export function serviceStorage(
   const kept = storageEnvironment({ ...env, HOME: undefined, USERPROFILE: undefined }, cwd) // A service has its own.
   const unusable = scope === 'system' ? unusableByOthers(kept) : undefined
   if (unusable !== undefined) {
-    throw new CommandError(
-      EXIT.failed,
+    throw commandFailed(
       `the system service runs as another user, who cannot read what ${unusable} names`,
       'give the server and credentials in variables instead, and put certificates where all users can read them',
     )

@@ -14,7 +14,7 @@ import { readToolchainCache } from '../../toolchain/toolchain-cache.ts'
 import { areUnchanged } from '../../toolchain/toolchain-files.ts'
 import { identifyCompilers } from '../agent-client.ts'
 import { type Command, type Context, JSON_FLAG, option, printResult } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed } from '../exit-codes.ts'
 import { nodeSettings } from '../nodes/node-settings.ts'
 import { shippingHints } from '../shipping-hints.ts'
 import { type Paint, PLAIN } from '../terminal/paint.ts'
@@ -57,7 +57,7 @@ async function remove(name: string, { ask, stateDirectory }: Context): Promise<r
   if (answer === undefined) refuseNewerFormat(newerDirectoryFormat(stateDirectory))
   const removed = answer ?? (await removeStored(stateDirectory, name))
   if (removed.length > 0 || name === 'all') return removed
-  throw new CommandError(EXIT.failed, `no fetched compiler has the id '${name}'`, '`hg toolchains` lists them')
+  throw commandFailed(`no fetched compiler has the id '${name}'`, '`hg toolchains` lists them')
 }
 
 function removedLines(removed: readonly ShippedStatus[]): string {

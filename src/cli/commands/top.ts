@@ -3,7 +3,7 @@ import { ACTIVITY_SPAN_MS } from '../../base/limits/limits.ts'
 import { isMeshActivity } from '../../status/activity.ts'
 import { isWorkerList } from '../../status/snapshot.ts'
 import type { Command } from '../command.ts'
-import { answered, CommandError, EXIT } from '../exit-codes.ts'
+import { answered, usageError } from '../exit-codes.ts'
 import { paintFor } from '../terminal/paint.ts'
 import { lastBuild, type TopView, topScreen } from '../terminal/top-screen.ts'
 
@@ -21,7 +21,7 @@ export const top: Command = {
   flags: [],
   run: async (_call, { ask, clock, env, interrupted, terminal }) => {
     if (terminal.columns === undefined) {
-      throw new CommandError(EXIT.usage, '`hg top` needs a terminal', 'use `hg peers --json` in scripts')
+      throw usageError('`hg top` needs a terminal', 'use `hg peers --json` in scripts')
     }
     const look = async (before?: TopView): Promise<TopView> => {
       const now = clock.wallTime()

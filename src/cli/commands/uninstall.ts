@@ -6,7 +6,7 @@ import { userHome } from '../../base/state/state-folder.ts'
 import { databaseHome } from '../../base/system/user-home.ts'
 import { belongings, runtimeFolders } from '../belongings.ts'
 import { type Command, type Context, option } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed } from '../exit-codes.ts'
 import { installedFolder } from '../package-folder.ts'
 import { nodeProgram } from '../service/node-program.ts'
 import { localServicePlan, removeService } from '../service/service.ts'
@@ -47,7 +47,7 @@ export const uninstall: Command = {
     const failures = found.flatMap(({ path }) => remove(path))
     // This fails while other nodes have files there.
     for (const folder of runtimeFolders(env, userId)) ifThere(() => rmdirSync(folder))
-    if (failures.length > 0) throw new CommandError(EXIT.failed, failures.join('\n'), 'remove these by hand')
+    if (failures.length > 0) throw commandFailed(failures.join('\n'), 'remove these by hand')
     terminal.err(`removed; to remove the package itself, ${removalHint(installedFolder(context))}\n`)
     terminal.err(
       'build directories that name `hgbuild` as their compiler launcher must then be configured without it\n',

@@ -5,7 +5,7 @@ import { nullable } from '../../base/data/shape.ts'
 import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import { type AheadMessageStatus, isAheadNews } from '../../status/ahead-status.ts'
 import type { Command } from '../command.ts'
-import { answered, CommandError, EXIT } from '../exit-codes.ts'
+import { answered, commandFailed } from '../exit-codes.ts'
 import { counted } from '../terminal/wording.ts'
 
 export const watch: Command = {
@@ -24,7 +24,7 @@ export const watch: Command = {
       if (news === null) {
         const hint =
           'it needs Linux or macOS, and a node that was not started with `--ahead off` (HG_AHEAD, or `ahead` in config.toml)'
-        throw new CommandError(EXIT.failed, 'compiling ahead is not enabled on the local node', hint)
+        throw commandFailed('compiling ahead is not enabled on the local node', hint)
       }
       if (last === undefined) terminal.err(`hg watch: waiting for changes in ${printable(folder)}\n`)
       last = news.last

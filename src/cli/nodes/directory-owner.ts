@@ -1,16 +1,11 @@
-import { existsSync, statSync } from 'node:fs'
+import { existsSync, type Stats, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { ifThere } from '../../base/files/if-there.ts'
 import { userId } from '../../base/system/user-id.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
-
-interface Owner {
-  readonly uid: number
-  readonly gid: number
-}
+import { commandFailed } from '../exit-codes.ts'
 
 /** If this process is root: the other user who owns a path or, if it is missing, its nearest existing ancestor. */
-export function otherOwner(path: string): Owner | undefined {
+export function otherOwner(path: string): Stats | undefined {
   if (userId() !== 0) return undefined
   const owner = ifThere(() => statSync(nearestExisting(path)))
   return owner?.uid === 0 ? undefined : owner
@@ -43,8 +38,7 @@ export async function asDirectoryOwner<T>(directory: string, work: () => Promise
   }
   // A container volume may belong to a user who does not exist here or cannot reach it.
   if (existing !== marker) return work()
-  throw new CommandError(
-    EXIT.failed,
+  throw commandFailed(
     `${directory} belongs to user ${owner.uid}, whose node could not use files written by root`,
     'run this command as that user',
   )

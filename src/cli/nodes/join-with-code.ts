@@ -7,7 +7,7 @@ import type { InviterAddress } from '../../node/invite/trusted-network.ts'
 import { peerAddresses } from '../../node/settings/setting-kinds.ts'
 import { SETTINGS } from '../../node/settings/settings-table.ts'
 import type { Context } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { type CommandError, commandFailed, usageError } from '../exit-codes.ts'
 import { packageVersion } from '../package-folder.ts'
 import type { JoinableNode } from './joinable-node.ts'
 import { refuseLeaving } from './key-change.ts'
@@ -23,12 +23,12 @@ export interface JoinRequest {
 export async function joinWithCode(context: Context, node: JoinableNode, request: JoinRequest): Promise<void> {
   const { code, named, replaces } = request
   if (await node.ask('has-issued', flag, code.id)) {
-    throw new CommandError(EXIT.usage, 'this is the code of this machine', 'enter it on the machine that is to join')
+    throw usageError('this is the code of this machine', 'enter it on the machine that is to join')
   }
   refuseLeaving(node, { replaces })
   const known = named ? [named] : node.peers.flatMap((peer) => (HOST_PORT.test(peer) ? parseInviterAddress(peer) : []))
   if (known.length === 0 && !node.mdns) {
-    throw new CommandError(EXIT.usage, 'mDNS is off, so the inviting machine cannot be found', PEER_HINT)
+    throw usageError('mDNS is off, so the inviting machine cannot be found', PEER_HINT)
   }
   const inviters = findInviters(context, { known, mdns: node.mdns && named === undefined })
   const { name, meshKey, isAutomatic } = await fetchKey(context, { code, name: node.name }, inviters)
@@ -43,8 +43,7 @@ export async function joinWithCode(context: Context, node: JoinableNode, request
 export function typedCode(argument: string | undefined): InviteCode {
   const code = parseCode(argument ?? '')
   if (code !== undefined) return code
-  throw new CommandError(
-    EXIT.usage,
+  throw usageError(
     argument?.trim() ? 'the code has a typo' : 'the code is missing',
     `type the ${CODE_LENGTH} letters and digits that the other machine shows`,
   )
@@ -57,7 +56,7 @@ export function parseInviterAddress(typed: string): InviterAddress {
   const address = { host: bracketed ?? plain ?? '', port: Number(port ?? defaultPort) }
   const isValid = peerAddresses.parse([hostPort(address)], { folder: '' }) !== undefined
   if (isValid && (bracketed === undefined || isIPv6(bracketed))) return address
-  throw new CommandError(EXIT.usage, `--peer cannot be '${typed}'`, 'it takes HOST or HOST:PORT')
+  throw usageError(`--peer cannot be '${typed}'`, 'it takes HOST or HOST:PORT')
 }
 
 const HOST_PORT = /^(?:\[(?<bracketed>[^\]]+)\]|(?<plain>[^:/]+))(?::(?<port>\d+))?$/
@@ -107,13 +106,12 @@ async function fetchKey(
       refusals.push({ refusal: attempt, address })
     }
   } catch (error) {
-    throw interrupted.aborted ? new CommandError(EXIT.failed, 'interrupted', 'run the command again') : error
+    throw interrupted.aborted ? commandFailed('interrupted', 'run the command again') : error
   }
   // An inviter that did not look at the code may be the right one, so it is reported first.
   const first = refusals.find(({ refusal }) => refusal.outcome !== 'wrong') ?? refusals[0]
   if (first !== undefined) throw refusalError(first.refusal, first.address)
-  throw new CommandError(
-    EXIT.failed,
+  throw commandFailed(
     `no machine of this version on this network has an invitation; ${LIFETIME}`,
     `${NEW_CODE_HINT}; without multicast, ${PEER_HINT}`,
   )
@@ -122,19 +120,24 @@ async function fetchKey(
 /** Explains why the node at this address gave no key. */
 export function refusalError(refusal: Refusal, address: InviterAddress): CommandError {
   const who = hostPort(address)
-  const error = (message: string, hint: string) => new CommandError(EXIT.failed, message, hint)
   switch (refusal.outcome) {
     case 'expired':
-      return error(`this code has expired; ${LIFETIME}`, NEW_CODE_HINT)
+      return commandFailed(`this code has expired; ${LIFETIME}`, NEW_CODE_HINT)
     case 'offered':
     case 'wrong':
-      return error(`${who} refused the code: it is wrong or too old; ${LIFETIME}`, `check it, or ${NEW_CODE_HINT}`)
+      return commandFailed(
+        `${who} refused the code: it is wrong or too old; ${LIFETIME}`,
+        `check it, or ${NEW_CODE_HINT}`,
+      )
     case 'limited':
-      return error(`${who} has had too many failed attempts`, `try again in ${refusal.retryAfterSeconds} s`)
+      return commandFailed(`${who} has had too many failed attempts`, `try again in ${refusal.retryAfterSeconds} s`)
     case 'absent':
-      return error(`${who} runs no node of this version`, `install hybridgrid ${packageVersion} on both machines`)
+      return commandFailed(
+        `${who} runs no node of this version`,
+        `install hybridgrid ${packageVersion} on both machines`,
+      )
     case 'failed':
-      return error(
+      return commandFailed(
         `cannot get the mesh key from ${who}: ${refusal.why}`,
         `check that its node runs, and that its firewall lets TCP port ${address.port} through`,
       )

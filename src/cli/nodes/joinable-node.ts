@@ -5,7 +5,7 @@ import { keyLocation, meshKeyFile } from '../../node/settings/key-location.ts'
 import { isNodeStatus, type NodeStatus } from '../../status/snapshot.ts'
 import { type AskAgent, agentOf } from '../agent-client.ts'
 import type { Context } from '../command.ts'
-import { answered, CommandError, EXIT } from '../exit-codes.ts'
+import { answered, CommandError, commandFailed, EXIT } from '../exit-codes.ts'
 import { localServicePlan } from '../service/service.ts'
 import { startDetached, untilReady } from './detach.ts'
 import { otherOwner, ownerMarker } from './directory-owner.ts'
@@ -30,14 +30,14 @@ export async function joinableNode(context: Context): Promise<JoinableNode> {
     const service = userId() === 0 ? await ask('status', isNodeStatus) : undefined
     if (service !== undefined) return runningNode({ ...context, ask })
     const hint = userId() === 0 ? 'start the service, then try again' : 'run this command with sudo'
-    if (status === undefined) throw new CommandError(EXIT.failed, 'this machine’s node is a system service', hint)
+    if (status === undefined) throw commandFailed('this machine’s node is a system service', hint)
     context.terminal.err(`warning: the system service has its own mesh key and is not changed\n  hint: ${hint}\n`)
   }
   if (status === undefined) return stoppedNode(context)
   const { meshKey: configured } = await nodeSettings({}, context)
   const node = await runningNode(context)
   if ([undefined, node.file, meshKeyFile(context.stateDirectory)].includes(configured)) return node
-  throw new CommandError(EXIT.failed, `node ${status.name} was not started with the key ${configured}`, RESTART_HINT)
+  throw commandFailed(`node ${status.name} was not started with the key ${configured}`, RESTART_HINT)
 }
 
 const RESTART_HINT = 'restart it (`hg node stop`, `hg node start`), then try again'
@@ -90,7 +90,7 @@ export async function untilRestarted(context: Context, before: NodeStatus): Prom
 async function stoppedNode(context: Context): Promise<JoinableNode> {
   const { ask, stateDirectory, terminal, interrupted } = context
   if (otherOwner(ownerMarker(stateDirectory)) !== undefined && existsSync(ownerMarker(stateDirectory))) {
-    throw new CommandError(EXIT.failed, `${stateDirectory} belongs to another user`, 'run this command as that user')
+    throw commandFailed(`${stateDirectory} belongs to another user`, 'run this command as that user')
   }
   const settings = await nodeSettings({}, context)
   const location = keyLocation(stateDirectory, settings)

@@ -16,7 +16,7 @@ import {
 import { isHexKey } from '../../node/settings/mesh-key.ts'
 import type { Settings } from '../../node/settings/settings-table.ts'
 import type { Context } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed } from '../exit-codes.ts'
 import { packageVersion } from '../package-folder.ts'
 import { asDirectoryOwner } from './directory-owner.ts'
 
@@ -46,7 +46,7 @@ export interface KeyChangeComponents {
 export function refuseLeaving({ file, isAutomatic, hasMembers }: KeyLocation, { replaces }: KeyChange): void {
   if (!hasMembers || replaces) return
   const problem = isAutomatic ? 'is already in a mesh with other machines' : `already has a mesh key (${file})`
-  throw new CommandError(EXIT.failed, `this machine ${problem}`, 'add --replace to leave its present mesh')
+  throw commandFailed(`this machine ${problem}`, 'add --replace to leave its present mesh')
 }
 
 /** Writes the key file if the change calls for it, and returns the key that the machine then has. */

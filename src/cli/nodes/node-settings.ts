@@ -15,7 +15,7 @@ import { decodeTextFile } from '../../node/settings/text-file.ts'
 import type { CommandCall, Context, Flag } from '../command.ts'
 import { DOCTOR_ADVICE } from '../doctor/doctor-advice.ts'
 import { firstSentence } from '../help.ts'
-import { counted } from '../terminal/wording.ts'
+import { counted, type Notice } from '../terminal/wording.ts'
 import { configFile, isInTmp } from './state-directory.ts'
 
 /** The flags of `hg node start`, derived from the settings table. */
@@ -56,7 +56,7 @@ const USEFUL_BYTES = 2 ** 20
 export function settingsWarnings(
   { cacheSize, toolchainSize }: Pick<Settings, 'cacheSize' | 'toolchainSize'>,
   stateDirectory: string,
-): readonly { readonly problem: string; readonly hint: string }[] {
+): readonly Notice[] {
   const tiny = Object.entries({ 'cache-size': cacheSize, 'toolchain-size': toolchainSize })
     .filter(([, bytes]) => bytes > 0 && bytes < USEFUL_BYTES)
     .map(([name, bytes]) => ({

@@ -4,7 +4,7 @@ import { isOlder, minorRelease } from '../../base/data/versions.ts'
 import { ifThere, systemText } from '../../base/files/if-there.ts'
 import { type AskAgent, askList, isAnything, type NodeClient } from '../agent-client.ts'
 import { DOCTOR_ADVICE } from '../doctor/doctor-advice.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed } from '../exit-codes.ts'
 import { hasEnded, isOwnProcess } from './processes.ts'
 import { logFile } from './state-directory.ts'
 
@@ -70,7 +70,7 @@ export function askingOnlyOwnRelease(ask: AskAgent, version: string): AskAgent {
       if (node === undefined) return undefined
       if (!isUsable(node, version)) {
         const problem = `this command needs a node of version ${minorRelease(version)}`
-        throw new CommandError(EXIT.failed, problem, otherVersionNotice(node, { version }) ?? '')
+        throw commandFailed(problem, otherVersionNotice(node, { version }) ?? '')
       }
       isChecked = true
     }

@@ -12,7 +12,7 @@ import { type StateFolderInputs, stateFolder, userHome } from '../../base/state/
 import { databaseHome } from '../../base/system/user-home.ts'
 import { userId } from '../../base/system/user-id.ts'
 import { isState } from '../belongings.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed } from '../exit-codes.ts'
 import { otherOwner, ownerMarker } from './directory-owner.ts'
 import { belongsToOtherMachine, isListening } from './state-directory-owner.ts'
 
@@ -53,8 +53,7 @@ export function makeStateDirectory(stateDirectory: string): void {
     makeFolder(stateDirectory, 0o700)
   } catch (error) {
     const why = errnoOf(error) || messageOf(error)
-    throw new CommandError(
-      EXIT.failed,
+    throw commandFailed(
       `the state directory ${stateDirectory} cannot be created: ${why}`,
       'set HG_HOME to a writable directory',
     )

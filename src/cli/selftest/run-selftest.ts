@@ -4,7 +4,7 @@ import { messageOf } from '../../base/errors.ts'
 import { resolveUserPath } from '../../base/launcher/user-path.ts'
 import type { NodeStatus, WorkerStatus } from '../../status/snapshot.ts'
 import type { Context } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed } from '../exit-codes.ts'
 import { nativeRemedy } from '../package-folder.ts'
 import { launcherProgram } from '../wrappers/programs-in-path.ts'
 import { checkGroups, checkLinkCache, checkNativeStart } from './local-checks.ts'
@@ -117,7 +117,7 @@ export async function inWorkspace(
   const { HG_MESH_KEY: key } = context.env
   const env = { ...context.env, HG_MESH_KEY: key && resolveUserPath(cwd, key) } // The compiles run in another directory.
   const launcher = launcherProgram()
-  if (launcher === undefined) throw new CommandError(EXIT.failed, 'the launcher is not built', nativeRemedy)
+  if (launcher === undefined) throw commandFailed('the launcher is not built', nativeRemedy)
   const node = localNode(context, status)
   const workspace = new Workspace({ clock, random, node, run: programRunner(clock) }, { stateDirectory, env, launcher })
   const ended = new AbortController()

@@ -5,7 +5,7 @@ import { messageOf } from '../../base/errors.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
 import { markersOver, systemMarkerFiles } from '../../execution/privacy/marker.ts'
 import type { BuildSummary } from '../../status/snapshot.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { usageError } from '../exit-codes.ts'
 import { median, type Problem, type ProjectReport } from './report.ts'
 import { failureLine } from './run-program.ts'
 import type { TestPeersComponents } from './test-peers.ts'
@@ -88,14 +88,12 @@ const CONFIGURE_HINT =
 export function projectDirectory(given: string, cwd: string): string {
   const path = resolve(cwd, given)
   if (given === '' || !existsSync(path) || !statSync(path).isDirectory()) {
-    throw new CommandError(EXIT.usage, `--project: '${given}' is not a directory`, 'write `--project DIR -- make -j4`')
+    throw usageError(`--project: '${given}' is not a directory`, 'write `--project DIR -- make -j4`')
   }
-  if (isBuildDirectory(path))
-    throw new CommandError(EXIT.usage, `${path} is a build directory of CMake or Meson`, CONFIGURE_HINT)
+  if (isBuildDirectory(path)) throw usageError(`${path} is a build directory of CMake or Meson`, CONFIGURE_HINT)
   // A copy would not be covered by a marker above the project.
   const [marker] = markersOver(systemMarkerFiles, path)
-  if (marker !== undefined)
-    throw new CommandError(EXIT.usage, `${path} is marked local-only by ${marker}`, 'time another project')
+  if (marker !== undefined) throw usageError(`${path} is marked local-only by ${marker}`, 'time another project')
   return realpathSync.native(path)
 }
 

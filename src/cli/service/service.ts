@@ -6,7 +6,7 @@ import { makeFolder } from '../../base/files/make-folder.ts'
 import { userHome } from '../../base/state/state-folder.ts'
 import { databaseHome } from '../../base/system/user-home.ts'
 import type { Context } from '../command.ts'
-import { CommandError, EXIT } from '../exit-codes.ts'
+import { commandFailed } from '../exit-codes.ts'
 import { isFrozenStatus } from '../nodes/other-version.ts'
 import { type ServicePlan, type Step, servicePlan } from './service-plan.ts'
 import type { ServiceProgram } from './service-program.ts'
@@ -93,8 +93,7 @@ export async function runSteps(steps: readonly Step[], context: ServiceContext):
     const { status, error, stderr } = await runWithRetries(step, context)
     if (status === 0 || step.otherwise === '') continue
     if (step.otherwise === undefined) {
-      throw new CommandError(
-        EXIT.failed,
+      throw commandFailed(
         `\`${step.command.join(' ')}\` failed: ${error?.message ?? stderr.trim()}`,
         'start the node with `hg node start --detach`',
       )

@@ -2,6 +2,12 @@ import { printable } from '../../base/data/printable.ts'
 import { dayOf } from '../../status/history/day-counts.ts'
 import { startWithin, textWidth } from './text-width.ts'
 
+/** What is wrong, and what to do about it. */
+export interface Notice {
+  readonly problem: string
+  readonly hint: string
+}
+
 /** Formats a duration: `3 h 12 min`, `45 s`. */
 export function duration(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1000))

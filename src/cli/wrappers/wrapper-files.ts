@@ -57,16 +57,14 @@ export interface WrappedCompiler {
  * which outlive the copy's directory.
  */
 export class WrapperFiles {
-  readonly #clock: Clock
-  readonly #random: Random
+  readonly #components: WrapperComponents
   readonly #root: string
   readonly #launcher: string
   /** Caches the program for each wrapped compiler during one build; many wrappers share few programs. */
   readonly #files = new Map<string, string>()
 
-  constructor({ clock, random }: WrapperComponents, { root, launcher }: WrapperFilesInit) {
-    this.#clock = clock
-    this.#random = random
+  constructor(components: WrapperComponents, { root, launcher }: WrapperFilesInit) {
+    this.#components = components
     this.#root = root
     this.#launcher = launcher
   }
@@ -77,7 +75,7 @@ export class WrapperFiles {
     const program = this.#files.getOrInsertComputed(key, () => this.#find(wrappedCompiler))
     if (!isProgram(program)) return false
     if (isSame(program, file)) return true
-    const temporary = join(dirname(file), `.${this.#random.hex(6)}`)
+    const temporary = join(dirname(file), `.${this.#components.random.hex(6)}`)
     try {
       linkSync(program, temporary)
     } catch {
@@ -89,7 +87,7 @@ export class WrapperFiles {
 
   /** Removes programs unused for a day; wrappers survive as hard links. Call this after placing all wrappers. */
   sweep(root = this.#root): void {
-    const oldest = this.#clock.wallTime() - UNUSED_MAX_MS
+    const oldest = this.#components.clock.wallTime() - UNUSED_MAX_MS
     for (const name of readdirSync(root)) {
       const folder = join(root, name)
       if (!SWEPT.test(name) || (ifThere(() => statSync(folder).mtimeMs) ?? oldest) >= oldest) continue
@@ -103,13 +101,13 @@ export class WrapperFiles {
     const folder = join(this.#root, `${PREFIX}${stamp.slice(0, STAMP_DIGITS)}`)
     const file = join(folder, NAME)
     if (!existsSync(file)) this.#make(file, wrappedCompiler)
-    markAsUsed(this.#clock, folder)
+    markAsUsed(this.#components.clock, folder)
     return file
   }
 
   #make(file: string, { compilers, names }: WrappedCompiler): void {
     makeFolder(dirname(file), 0o700)
-    const temporary = `${file}.${this.#random.hex(6)}`
+    const temporary = `${file}.${this.#components.random.hex(6)}`
     copyFileSync(this.#launcher, temporary, constants.COPYFILE_FICLONE)
     chmodSync(temporary, 0o700)
     const identity = sha256(compilers.map(contentOf).join('\n'))

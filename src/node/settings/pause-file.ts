@@ -8,23 +8,20 @@ import { systemStateFile } from '../../base/state/saved-state.ts'
 export const isPause = fields({ until: nullable(number) })
 export type Pause = Shaped<typeof isPause>
 
-export interface PauseFile {
-  read(): Pause | null
-  write(pause: Pause | null): Promise<void>
-}
+export type PauseFile = ReturnType<typeof pauseFile>
 
 /** Keeps a pause across restarts. A file that cannot be understood counts as a pause without an end. */
-export function pauseFile(stateDirectory: string): PauseFile {
+export function pauseFile(stateDirectory: string) {
   const path = join(stateDirectory, 'pause.json')
   const file = systemStateFile(path)
   return {
-    read() {
+    read(): Pause | null {
       const bytes = file.read()
       if (bytes === undefined) return null
       const stored = parseJson(Buffer.from(bytes).toString())
       return { until: isPause(stored) ? stored.until : null }
     },
-    write: async (pause) =>
+    write: async (pause: Pause | null) =>
       pause === null ? rmSync(path, { force: true }) : file.write(Buffer.from(JSON.stringify(pause))),
   }
 }

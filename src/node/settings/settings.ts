@@ -25,7 +25,7 @@ export function resolveSettings({ flags, env, file, machine, cwd }: SettingsSour
   refuseMistypedVariables(env)
   const table = file === undefined ? {} : readTable(file)
   const entries = NAMED_SETTINGS.map(([name, setting]) => {
-    const given = valuesBySource(setting, { flags, env, file, table, cwd }).find(({ value }) => value !== undefined)
+    const given = givenValue(setting, { flags, env, file, table, cwd })
     return [name, given === undefined ? setting.fallback(machine) : parseValue(setting, given)]
   })
   // Each value was parsed by the kind of its own setting, so the cast is safe.
@@ -35,7 +35,7 @@ export function resolveSettings({ flags, env, file, machine, cwd }: SettingsSour
 /** The flag, variable or file that gives a setting its value; undefined if it has its default. */
 export function sourceOf(setting: Setting<unknown>, sources: Omit<SettingsSources, 'machine'>): string | undefined {
   const { file } = sources
-  const override = valuesBySource(setting, { ...sources, table: {} }).find(({ value }) => value !== undefined)
+  const override = givenValue(setting, { ...sources, table: {} })
   return override?.source ?? (file && setting.key in readTable(file) ? basename(file.path) : undefined)
 }
 
@@ -59,10 +59,10 @@ interface SourcedValue {
   readonly value: unknown
 }
 
-function valuesBySource(
+function givenValue(
   setting: Setting<unknown>,
   { flags, env, file, table, cwd }: Omit<SettingsSources, 'machine'> & { readonly table: Record<string, unknown> },
-): readonly SourcedValue[] {
+): SourcedValue | undefined {
   const inFile = {
     source: file === undefined ? '' : `${basename(file.path)}${lineOf(file.text, setting.key)}: ${setting.key}`,
     folder: file === undefined ? cwd : dirname(file.path),
@@ -73,7 +73,7 @@ function valuesBySource(
     // By shell convention, an empty variable counts as unset.
     { source: setting.variable, folder: cwd, value: env[setting.variable] || undefined },
     inFile,
-  ]
+  ].find(({ value }) => value !== undefined)
 }
 
 /** Throws `SettingsError` if the setting does not take this value. */

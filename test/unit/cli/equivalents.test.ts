@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parseHgbuild } from '../../../src/cli/build/hgbuild-options.ts'
+import { HG_COMMANDS, parseHgbuild } from '../../../src/cli/build/hgbuild-options.ts'
 import { nodeStart } from '../../../src/cli/commands/node-start.ts'
 import { COMMANDS } from '../../../src/cli/commands.ts'
-import { HG_COMMANDS } from '../../../src/cli/equivalents.ts'
 import { findCommand, parseCall } from '../../../src/cli/parse-command.ts'
 
 test('the commands and options of a build farm with a server are answered with ours', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { planRotation, planText, reportText } from '../../../src/cli/rotation-plan.ts'
+import { planRotation, planText, reportText } from '../../../src/cli/commands/mesh-key-rotate.ts'
 import { explainExcluded } from '../../../src/node/make-rotation.ts'
 import type { KnownMember } from '../../../src/status/rotation.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { coreSpeed } from '../../../../src/node/machine/core-speed.ts'
+import { coreSpeed } from '../../../../src/node/machine/machine-cpu.ts'
 
 /** The speed of a core whose rounds take this long by the clock. */
 function speedWith(roundMs: (round: number) => number): number {
