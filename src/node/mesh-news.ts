@@ -39,10 +39,13 @@ export class MeshNews {
     const unnamed = heard.filter(({ reason, id = '' }) => reason === 'other-key' && this.#told.get(id) === undefined)
     const nearby = unnamed.length > 0 && !hasMembers() ? unnamed : []
     for (const { id = '' } of nearby) this.#told.set(id)
+    const names = listed(nearby.map(({ name, address }) => name ?? address))
     return [
       ...joins.splice(0),
       ...this.takeUpgrade(),
-      ...(nearby.length > 0 ? [nearbyNotice(nearby)] : []),
+      ...(nearby.length > 0
+        ? [`nearby, but not in this mesh: ${names}; \`hg peers\` shows how to build together`]
+        : []),
       ...heard.flatMap(({ reason, problem, hint }) => (reason === 'other-version' ? `${problem}; ${hint}` : [])),
     ]
   }
@@ -61,11 +64,6 @@ export class MeshNews {
   flush(): Promise<void> {
     return this.#told.flush()
   }
-}
-
-function nearbyNotice(nearby: readonly UnreachedPeer[]): string {
-  const names = listed(nearby.map(({ name, address }) => name ?? address))
-  return `nearby, but not in this mesh: ${names}; \`hg peers\` shows how to build together`
 }
 
 function listed(names: readonly string[]): string {

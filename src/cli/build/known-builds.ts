@@ -11,6 +11,7 @@ import { environmentOf } from '../../execution/calls/call.ts'
 import type { LauncherHello } from '../../execution/calls/launcher-connection.ts'
 import { markedBuildVariables } from '../../execution/privacy/marker.ts'
 import { namedDestinations } from '../../execution/privacy/named-destinations.ts'
+import type { BasicsInit } from '../../node/node-basics.ts'
 import { decodeAs } from '../../protocols/cbor.ts'
 import { isNodeFit } from '../../status/node-fit.ts'
 import { isNodeStatus } from '../../status/snapshot.ts'
@@ -39,11 +40,6 @@ import { type BuildWithCalls, encodeSavedBuilds, isSavedCall, removeOldFifos, sa
 
 export interface KnownBuildsComponents extends SavedStateComponents {
   readonly random: Random
-}
-
-export interface KnownBuildsInit {
-  readonly version: string
-  readonly stateDirectory: string
 }
 
 /** Enough for the combinations of command, directory and shell that a user builds with in a day. */
@@ -90,7 +86,10 @@ export class KnownBuilds implements BuildStarter {
   #builds: readonly BuildWithCalls[]
   #noting: Promise<unknown> = Promise.resolve()
 
-  constructor(components: KnownBuildsComponents, { version, stateDirectory }: KnownBuildsInit) {
+  constructor(
+    components: KnownBuildsComponents,
+    { version, stateDirectory }: Pick<BasicsInit, 'version' | 'stateDirectory'>,
+  ) {
     this.#components = components
     this.#stateDirectory = stateDirectory
     this.#saved = new SavedState(components, () => encode({ version, builds: this.#builds }))

@@ -107,16 +107,10 @@ export const isSavedCall = fields({
 })
 type SavedCall = Shaped<typeof isSavedCall>
 
-interface SavedCallInit {
-  readonly program: string
-  readonly fileView: string
-  readonly stateDirectory: string
-}
-
 /** Undefined if such a build needs a node from its start. Rejects if no node would start with its settings. */
 export async function savedCall(
   { args, cwd, env: given, started }: TypedBuild,
-  { program, fileView, stateDirectory }: SavedCallInit,
+  { program, fileView, stateDirectory }: KnownBuild['call'] & { readonly stateDirectory: string },
 ): Promise<SavedCall | undefined> {
   const parsed = parseHgbuild(args, cwd)
   if (parsed.kind !== 'run') return undefined

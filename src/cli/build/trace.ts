@@ -33,37 +33,25 @@ export function chromeTrace(jobs: readonly JobStatus[]) {
   return { traceEvents: [...names, ...bars] }
 }
 
-interface Phase {
-  readonly name: string
-  /** Milliseconds since 1970. */
-  readonly at: number
-  readonly ms: number
-}
-
 /** Lays out a job's phases in order. Any remaining time is attributed to writing the outputs. */
-function phasesOf({ startedAt, phases }: JobStatus): readonly Phase[] {
+function phasesOf({ startedAt, phases }: JobStatus) {
   const { treeMs, lookupMs, preprocessMs, waitMs, remoteMs, queueMs = 0, sandboxMs = 0, compileMs } = phases
   const { localMs, totalMs = 0 } = phases
-  const spans: Phase[] = []
+  const spans: { readonly name: string; readonly at: number; readonly ms: number }[] = []
   let at = startedAt
-  const add = (name: string, ms: number | undefined) => {
-    if (ms === undefined || ms <= 0) return
-    spans.push({ name, at, ms })
-    at += ms
+  const add = (spansMs: Readonly<Record<string, number | undefined>>) => {
+    for (const [name, ms = 0] of Object.entries(spansMs)) {
+      if (ms <= 0) continue
+      spans.push({ name, at, ms })
+      at += ms
+    }
   }
-  add('scan includes', treeMs)
-  add('look up', lookupMs)
-  add('preprocess', preprocessMs)
-  add('wait for a slot', waitMs)
+  add({ 'scan includes': treeMs, 'look up': lookupMs, preprocess: preprocessMs, 'wait for a slot': waitMs })
   if (remoteMs !== undefined && compileMs !== undefined) {
     const transfer = Math.max(0, remoteMs - compileMs - queueMs - sandboxMs) / 2
-    add('send', transfer)
-    add('queue', queueMs)
-    add('sandbox', sandboxMs)
-    add('compile', compileMs)
-    add('receive', transfer)
-  } else add('remote', remoteMs)
-  add('compile locally', localMs)
-  add('write', startedAt + totalMs - at)
+    add({ send: transfer, queue: queueMs, sandbox: sandboxMs, compile: compileMs, receive: transfer })
+  } else add({ remote: remoteMs })
+  add({ 'compile locally': localMs })
+  add({ write: startedAt + totalMs - at })
   return spans
 }

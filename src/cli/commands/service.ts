@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { namesFile, type StorageEnvironment, storageEnvironment } from '../../cache/remote/storage-environment.ts'
 import { keyLocation } from '../../node/settings/key-location.ts'
-import { type Command, type Context, JSON_FLAG, option, printResult } from '../command.ts'
+import { type Command, type CommandCall, type Context, JSON_FLAG, option, printResult } from '../command.ts'
 import { commandFailed } from '../exit-codes.ts'
 import { otherOwner } from '../nodes/directory-owner.ts'
 import { aloneNotice } from '../nodes/invitation-notices.ts'
@@ -74,14 +74,14 @@ export const serviceStatus: Command = {
   },
 }
 
+function scopeOf(flags: CommandCall['flags']): 'user' | 'system' {
+  return flags.system === true ? 'system' : 'user'
+}
+
 function planFor(flags: Readonly<Record<string, unknown>>, context: Context): ServicePlan {
   const plan = localServicePlan(context, scopeOf(flags))
   if (plan !== undefined) return plan
   throw commandFailed('this kind of service is not supported on this system', 'use `hg node start --detach`')
-}
-
-function scopeOf(flags: Readonly<Record<string, unknown>>): 'user' | 'system' {
-  return flags.system === true ? 'system' : 'user'
 }
 
 /** The system service runs as an unprivileged user, so its files must be world-readable. */

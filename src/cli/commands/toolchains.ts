@@ -15,7 +15,7 @@ import { areUnchanged } from '../../toolchain/toolchain-files.ts'
 import { identifyCompilers } from '../agent-client.ts'
 import { type Command, type Context, JSON_FLAG, option, printResult } from '../command.ts'
 import { commandFailed } from '../exit-codes.ts'
-import { nodeSettings } from '../nodes/node-settings.ts'
+import { nodeSettings, type SettingsPlace } from '../nodes/node-settings.ts'
 import { shippingHints } from '../shipping-hints.ts'
 import { type Paint, PLAIN } from '../terminal/paint.ts'
 import { textTable } from '../terminal/text-table.ts'
@@ -37,9 +37,7 @@ export const toolchains: Command = {
 }
 
 /** Asks the node. If none is running, reads what it has stored. */
-export async function toolchainListing(
-  context: Pick<Context, 'ask' | 'stateDirectory' | 'env' | 'cwd'>,
-): Promise<ToolchainListing> {
+export async function toolchainListing(context: SettingsPlace & Pick<Context, 'ask'>): Promise<ToolchainListing> {
   const { ask, stateDirectory } = context
   await identifyCompilers(ask)
   const answer = await ask('toolchains', isToolchainListing)

@@ -3,7 +3,6 @@ import { added, both, fields, flag, list, nullable, type Shaped, text } from '..
 import { HybridgridError, messageOf } from '../../base/errors.ts'
 import { STATIC_PEERS_MAX } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
-import type { Random } from '../../base/random.ts'
 import { TrustedNetwork } from '../../node/invite/trusted-network.ts'
 import type { Answers } from '../../node/node-basics.ts'
 import {
@@ -37,11 +36,6 @@ export type MeshSetup = Shaped<typeof isMeshSetup>
 /** A node's answer to a `KeyChange`. */
 export const isKeyChangeAnswer = fields({ restarts: flag, problem: nullable(text) })
 
-export interface KeyChangeComponents {
-  readonly random: Random
-  readonly stateDirectory: string
-}
-
 /** Throws `CommandError` if joining would make this machine leave other members without the user's consent. */
 export function refuseLeaving({ file, isAutomatic, hasMembers }: KeyLocation, { replaces }: KeyChange): void {
   if (!hasMembers || replaces) return
@@ -51,7 +45,7 @@ export function refuseLeaving({ file, isAutomatic, hasMembers }: KeyLocation, { 
 
 /** Writes the key file if the change calls for it, and returns the key that the machine then has. */
 export function applyKeyChange(
-  components: KeyChangeComponents,
+  components: Pick<Context, 'random' | 'stateDirectory'>,
   settings: Pick<Settings, 'meshKey'>,
   change: KeyChange,
 ): Promise<Uint8Array> {
@@ -65,7 +59,7 @@ export function applyKeyChange(
   })
 }
 
-export interface KeyAnswersComponents extends KeyChangeComponents {
+export interface KeyAnswersComponents extends Pick<Context, 'random' | 'stateDirectory'> {
   readonly settings: () => Settings
   /** The key that the node runs with. */
   readonly meshKey: () => Uint8Array | undefined

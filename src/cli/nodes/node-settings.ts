@@ -53,10 +53,7 @@ export async function settingsSources(flags: CommandCall['flags'], place: Settin
 const USEFUL_BYTES = 2 ** 20
 
 /** Warnings about settings that are valid but probably unintended. */
-export function settingsWarnings(
-  { cacheSize, toolchainSize }: Pick<Settings, 'cacheSize' | 'toolchainSize'>,
-  stateDirectory: string,
-): readonly Notice[] {
+export function settingsWarnings({ cacheSize, toolchainSize }: Settings, stateDirectory: string): readonly Notice[] {
   const tiny = Object.entries({ 'cache-size': cacheSize, 'toolchain-size': toolchainSize })
     .filter(([, bytes]) => bytes > 0 && bytes < USEFUL_BYTES)
     .map(([name, bytes]) => ({

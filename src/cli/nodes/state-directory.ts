@@ -13,8 +13,7 @@ import { databaseHome } from '../../base/system/user-home.ts'
 import { userId } from '../../base/system/user-id.ts'
 import { isState } from '../belongings.ts'
 import { commandFailed } from '../exit-codes.ts'
-import { otherOwner, ownerMarker } from './directory-owner.ts'
-import { belongsToOtherMachine, isListening } from './state-directory-owner.ts'
+import { belongsToOtherMachine, isListening, otherOwner, ownerMarker } from './directory-owner.ts'
 
 export interface StateDirectoryInputs extends Omit<StateFolderInputs, 'homeFolder'> {
   readonly clock: Clock
@@ -122,10 +121,6 @@ function isClosed(folder: string): boolean {
   }
 }
 
-function isThere(path: string): boolean {
-  return ifThere(() => statSync(path)) !== undefined
-}
-
 function isAllowed(path: string, mode: number): boolean {
   try {
     accessSync(path, mode)
@@ -133,6 +128,10 @@ function isAllowed(path: string, mode: number): boolean {
   } catch {
     return false
   }
+}
+
+function isThere(path: string): boolean {
+  return ifThere(() => statSync(path)) !== undefined
 }
 
 /** The log file of the node with this state directory. */

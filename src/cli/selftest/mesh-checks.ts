@@ -88,7 +88,7 @@ const MDNS_OFF: Problem = {
 /** Columns for the nodes that were seen or named but are not in the mesh. */
 export function unreachedColumns(unreached: readonly UnreachedPeer[], peers: number): readonly PeerReport[] {
   return unreached
-    .filter((entry) => !isAboutThisNode(entry))
+    .filter(({ reason }) => reason !== DEAF && reason !== KEPT_OUT) // Those are about this node.
     .map((entry) => {
       const problem = problemOf(entry)
       // Next to a working mesh, a node with another key is most likely a neighbour's.
@@ -120,10 +120,6 @@ export function noPeers({ mdns, unreached }: Search): Problem {
         reason: 'no other machine is connected, and mDNS is switched off',
         remedy: 'restart the node with mDNS, or with `--peer HOST:9000`',
       }
-}
-
-function isAboutThisNode({ reason }: UnreachedPeer): boolean {
-  return reason === DEAF || reason === KEPT_OUT
 }
 
 function problemOf({ problem, hint }: UnreachedPeer): Problem {

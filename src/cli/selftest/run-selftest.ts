@@ -11,7 +11,7 @@ import { checkGroups, checkLinkCache, checkNativeStart } from './local-checks.ts
 import { compilerName, findLocalCompiler, type LocalCompiler } from './local-compiler.ts'
 import { localNode } from './local-node.ts'
 import { latecomerColumn, noPeers, unreachedColumns } from './mesh-checks.ts'
-import { countCells, type PeerReport, type Problem, platformName, type Report } from './report.ts'
+import { countCells, type Problem, platformName, type Report } from './report.ts'
 import { programRunner } from './run-program.ts'
 import { type TestPeersComponents, testPeers } from './test-peers.ts'
 import { type Project, timeProject } from './time-project.ts'
@@ -62,8 +62,9 @@ export async function runSelftest(
   ]
 
   const problems: Problem[] = []
+  const hasCompiled = columns.some(({ checks }) => checks.simple.status === 'pass')
   if (columns.length === 0) problems.push(noPeers({ mdns, unreached: latest }))
-  else if (countCells(columns, 'fail') === 0 && !columns.some(hasCompiled)) problems.push(NOTHING_COMPILED)
+  else if (countCells(columns, 'fail') === 0 && !hasCompiled) problems.push(NOTHING_COMPILED)
   if ('reason' in compiler && tested.length === 0) problems.push(compiler)
   const localChecks = 'reason' in compiler ? undefined : await components.checkCompiler(compiler)
   const timed = init.project && (await timeProject(components, { ...init.project, machine: name }, signal))
@@ -87,10 +88,6 @@ export async function runSelftest(
 const NOTHING_COMPILED: Problem = {
   reason: 'every peer was skipped, so nothing was compiled on another machine',
   remedy: 'follow the hints of the skipped checks, or run `hg node start` on another machine with a compiler',
-}
-
-function hasCompiled({ checks }: PeerReport): boolean {
-  return checks.simple.status === 'pass'
 }
 
 /** Who is in the mesh, and who should be. */

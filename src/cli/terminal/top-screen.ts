@@ -28,15 +28,10 @@ export function lastBuild(activity: readonly NodeActivity[], before?: MachineBui
 /** On a narrower screen, the end of a job's line is cut instead. */
 const PATH_MIN_COLUMNS = 20
 
-export interface TopSize {
-  readonly columns: number
-  readonly rows: number
-}
-
 /** Renders the screen of `hg top`: the builds, then each machine with its running jobs. */
 export function topScreen(
   { now, nodes, activity, last }: TopView,
-  { columns, rows }: TopSize,
+  { columns, rows }: { readonly columns: number; readonly rows: number },
   paint: Paint = PLAIN,
 ): string {
   const slots = nodes.reduce((sum, node) => sum + node.slots, 0)

@@ -27,7 +27,7 @@ import {
 import type { ServeJoiner } from '../invite/exchange.ts'
 import { announcedAddresses, tcpAddress } from './discovery-addresses.ts'
 import { inviteEncrypter } from './invite-encrypter.ts'
-import { withCoalescedWrites, withQuietDecoder } from './wrapped-encrypter.ts'
+import { withCheaperConnections } from './wrapped-encrypter.ts'
 
 export interface Libp2pSettings {
   readonly privateKey: PrivateKey
@@ -67,7 +67,7 @@ export function libp2pOptions({ privateKey, host, port, version, meshKey, serveJ
     },
     transports: [withLinkLocal(tcp({ dialOpts: called, listenOpts: socket }))],
     connectionEncrypters: [
-      withQuietDecoder(withCoalescedWrites(noise({ prologueBytes: handshakePrologue(version, meshKey) }))),
+      withCheaperConnections(noise({ prologueBytes: handshakePrologue(version, meshKey) })),
       ...(serveJoiner === undefined ? [] : [inviteEncrypter(version, serveJoiner)]),
     ],
     streamMuxers: [

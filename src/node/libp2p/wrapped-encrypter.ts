@@ -3,26 +3,17 @@ import type { ConnectionEncrypter, MessageStream } from '@libp2p/interface'
 import { LengthPrefixedDecoder } from '@libp2p/utils'
 import { coalesceWrites } from '../../base/async/write-coalescing.ts'
 
-/** Hooks applied to both inbound and outbound connections. */
-export interface ConnectionChanges {
-  /** Runs before the handshake. */
-  readonly plain?: (connection: MessageStream) => MessageStream
-  /** Runs after the handshake. */
-  readonly secured?: (connection: MessageStream) => void
-}
-
-/** Wraps an encrypter so that the hooks run on each of its connections. */
-export function withChanges<Components, Encrypter extends ConnectionEncrypter>(
+/** Wraps an encrypter so that its connections, in both directions, take less CPU time. */
+export function withCheaperConnections<Components, Encrypter extends ConnectionEncrypter>(
   create: (components: Components) => Encrypter,
-  { plain = (connection) => connection, secured = () => undefined }: ConnectionChanges,
 ): (components: Components) => Encrypter {
   return (components) => {
     const encrypter = create(components)
     for (const method of ['secureInbound', 'secureOutbound'] as const) {
       const secure = encrypter[method]
       const changed: ConnectionEncrypter[typeof method] = async (connection, options) => {
-        const made = await secure.call(encrypter, plain(connection), options)
-        secured(made.connection)
+        const made = await secure.call(encrypter, coalescing(connection), options)
+        quiet(made.connection)
         return made
       }
       encrypter[method] = changed
@@ -32,16 +23,10 @@ export function withChanges<Components, Encrypter extends ConnectionEncrypter>(
 }
 
 /**
- * Wraps an encrypter so that data sent together leaves in one write. Noise emits lengths and ciphertexts as separate
+ * Makes data that is sent together leave in one write. Noise emits lengths and ciphertexts as separate
  * chunks, and the TCP transport writes each by itself, at the cost of a system call, a packet and a wake-up of the
  * peer. The same goes for messages caused by one event, such as a request, its payload and a window update.
  */
-export function withCoalescedWrites<Components, Encrypter extends ConnectionEncrypter>(
-  create: (components: Components) => Encrypter,
-): (components: Components) => Encrypter {
-  return withChanges(create, { plain: coalescing })
-}
-
 function coalescing(connection: MessageStream): MessageStream {
   const send = connection.send.bind(connection)
   const coalesce =
@@ -60,15 +45,9 @@ const COALESCED_MAX_BYTES = 32 * 1024
 const LENGTH_BYTES = 2
 
 /**
- * Wraps an encrypter so that its decoder detects an incomplete length prefix without an exception. The library throws
+ * Makes a secured connection's decoder detect an incomplete length prefix without an exception. The library throws
  * and catches one for every chunk, which takes 1-2% of a node's CPU time during a build.
  */
-export function withQuietDecoder<Components, Encrypter extends ConnectionEncrypter>(
-  create: (components: Components) => Encrypter,
-): (components: Components) => Encrypter {
-  return withChanges(create, { secured: quiet })
-}
-
 function quiet(connection: MessageStream): void {
   const decoder: unknown = Reflect.get(connection, 'decoder')
   if (decoder instanceof LengthPrefixedDecoder) Reflect.set(decoder, 'lengthDecoder', lengthDecoder(decoder))

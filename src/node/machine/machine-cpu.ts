@@ -1,4 +1,4 @@
-import { availableParallelism, cpus } from 'node:os'
+import { availableParallelism, type CpuInfo, cpus } from 'node:os'
 import { crc32 } from 'node:zlib'
 import type { Clock } from '../../base/clock.ts'
 import { ifThere } from '../../base/files/if-there.ts'
@@ -56,13 +56,8 @@ function sharedMachine(clock: Pick<Clock, 'now'>, quota: CpuQuota, available: nu
 }
 
 function sumOf(cores: ReturnType<typeof cpus>): CpuTimes {
-  let idleMs = 0
-  let totalMs = 0
-  for (const { times } of cores) {
-    idleMs += times.idle
-    totalMs += times.user + times.nice + times.sys + times.idle + times.irq
-  }
-  return { idleMs, totalMs }
+  const sum = (kind: keyof CpuInfo['times']) => cores.reduce((total, { times }) => total + times[kind], 0)
+  return { idleMs: sum('idle'), totalMs: sum('user') + sum('nice') + sum('sys') + sum('idle') + sum('irq') }
 }
 
 /** Rounds of fixed work. The first ones run before V8 has optimized the loop. */

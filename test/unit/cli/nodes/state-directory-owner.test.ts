@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { belongsTo } from '../../../../src/cli/nodes/state-directory-owner.ts'
+import { belongsTo } from '../../../../src/cli/nodes/directory-owner.ts'
 import { stampFile } from '../../../../src/toolchain/toolchain-files.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'hg-others-'))

@@ -3,7 +3,7 @@ import { Socket } from 'node:net'
 import { test } from 'node:test'
 import type { ConnectionEncrypter, MessageStream, SecuredConnection } from '@libp2p/interface'
 import { Uint8ArrayList } from 'uint8arraylist'
-import { withCoalescedWrites } from '../../../../src/node/libp2p/wrapped-encrypter.ts'
+import { withCheaperConnections } from '../../../../src/node/libp2p/wrapped-encrypter.ts'
 
 /** A connection that writes down how many pieces each message came in, secured both ways. */
 async function pieces(messages: readonly (Uint8Array | Uint8ArrayList)[]): Promise<readonly string[]> {
@@ -15,10 +15,10 @@ async function pieces(messages: readonly (Uint8Array | Uint8ArrayList)[]): Promi
   const secured: MessageStream[] = []
   const secure = async (connection: MessageStream) => {
     secured.push(connection)
-    return {} as SecuredConnection
+    return { connection } as SecuredConnection
   }
   const plain: ConnectionEncrypter = { protocol: '/plain', secureInbound: secure, secureOutbound: secure }
-  const encrypter = withCoalescedWrites(() => plain)(undefined)
+  const encrypter = withCheaperConnections(() => plain)(undefined)
   await encrypter.secureOutbound({ send } as MessageStream)
   await encrypter.secureInbound({ send } as MessageStream)
   for (const connection of secured) for (const message of messages) connection.send(message)
@@ -45,10 +45,10 @@ test('messages of one turn of the event loop leave the socket together', async (
   let secured: MessageStream | undefined
   const secure = async (connection: MessageStream) => {
     secured = connection
-    return {} as SecuredConnection
+    return { connection } as SecuredConnection
   }
   const plain: ConnectionEncrypter = { protocol: '/plain', secureInbound: secure, secureOutbound: secure }
-  await withCoalescedWrites(() => plain)(undefined).secureOutbound({ send, socket } as unknown as MessageStream)
+  await withCheaperConnections(() => plain)(undefined).secureOutbound({ send, socket } as unknown as MessageStream)
   secured?.send(Uint8Array.of(1))
   secured?.send(Uint8Array.of(2))
   assert.deepEqual(corks, [1, 1])

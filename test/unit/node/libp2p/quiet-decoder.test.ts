@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ConnectionEncrypter, MessageStream } from '@libp2p/interface'
 import { LengthPrefixedDecoder } from '@libp2p/utils'
-import { withQuietDecoder } from '../../../../src/node/libp2p/wrapped-encrypter.ts'
+import { withCheaperConnections } from '../../../../src/node/libp2p/wrapped-encrypter.ts'
 
 /** As the library's: it throws where there is no length. */
 function throwing(bytes: { readonly length: number; readonly byteLength: number; subarray(): Uint8Array }): number {
@@ -14,8 +14,8 @@ function throwing(bytes: { readonly length: number; readonly byteLength: number;
 async function connection(side: 'secureInbound' | 'secureOutbound', decoder: unknown) {
   const made = { decoder } as unknown as MessageStream
   const encrypter = { [side]: async () => ({ connection: made }) } as unknown as ConnectionEncrypter
-  const create = withQuietDecoder(() => encrypter)
-  const secured = await create(undefined)[side]({} as never, {} as never)
+  const create = withCheaperConnections(() => encrypter)
+  const secured = await create(undefined)[side]({ send: () => true } as never, {} as never)
   assert.equal(secured.connection, made)
   return decoder
 }
