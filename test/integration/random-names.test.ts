@@ -142,8 +142,12 @@ test("the projects that CMake's modules build are configure tests", { skip: prog
   const { status, stderr } = spawnSync(HGBUILD, ['cmake', '-B', 'build'], { cwd, env, encoding: 'utf8' })
   assert.equal(status, 0, stderr)
   assert.ok(existsSync(join(cwd, 'build/CMakeFiles/_CMakeLTOTest-C/bin/boo')))
-  assert.match(stderr, /configure tests/)
-  assert.doesNotMatch(stderr, /\d compiles?\b/)
+  const jobs = await mesh.jobsOf(build)
+  assert.ok(jobs.some(({ reason }) => reason === COMPILED))
+  assert.deepEqual(
+    jobs.flatMap(({ compile, subject }) => (compile ? subject : [])),
+    [],
+  )
 })
 
 test("CMake's link runs again when a library has changed", async () => {
