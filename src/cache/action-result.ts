@@ -26,6 +26,7 @@ const OUTPUT = tuple(
 /** One file that an action wrote. */
 export type ActionOutput = Decoded<typeof OUTPUT>
 
+/** Who ran the compiler, and when. */
 const ORIGIN = map({
   id: isNodeId,
   name: isNodeName,
@@ -36,9 +37,6 @@ const ORIGIN = map({
   /** The result's signature does not cover the origin, so that has its own. */
   signature: ifValid(isSignature),
 })
-
-/** Who ran the compiler, and when. */
-export type Origin = Decoded<typeof ORIGIN>
 
 /** The same on disk and on the wire. */
 const ACTION_RESULT = checked(

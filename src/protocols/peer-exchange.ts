@@ -22,7 +22,6 @@ const PEERS_REQUEST = map({
   /** The `shortId` of each peer that it has. */
   known: list(textUpTo(SHORT_ID_LENGTH), CONNECTIONS_MAX),
 })
-export type PeersRequest = Decoded<typeof PEERS_REQUEST>
 
 const LISTED_PEER = map({
   id: isPeerId,
