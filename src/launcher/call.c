@@ -31,11 +31,10 @@ static bool is_hgbuild(const char *called_as) {
  * matters if a user links a wrapper to another name; gcc behaves the same under any name.
  */
 static bool depends_on_name(const char *compiler, const char *name) {
-  static const char *const PLAIN[] = {"cc", "gcc", "c++", "g++"};
+  static const char *const PLAIN[] = {"cc", "gcc", "c++", "g++", NULL};
   const char *own = base_name(compiler);
   if (strcmp(own, name) == 0) return false;
-  bool is_plain = false;
-  for (size_t i = 0; i < sizeof PLAIN / sizeof *PLAIN; i++) is_plain = is_plain || strcmp(name, PLAIN[i]) == 0;
+  bool is_plain = is_listed_word(PLAIN, name, strlen(name));
   return !is_plain || strstr(own, "clang") != NULL || (strstr(own, "++") == NULL) != (strstr(name, "++") == NULL);
 }
 

@@ -13,7 +13,6 @@
 #include "prints.h"
 #include "received.h"
 #include "path-states.h"
-#include "stat-rows.h"
 
 /* The first failure not yet reported to the agent. While it is set, file and print commands are ignored. */
 static struct {
@@ -83,19 +82,6 @@ static bool handle_run(struct fields *fields) {
   fail(FAILED_RUN, error);
   report_failure(FAILED_RUN, run.number);
   return true;
-}
-
-static bool handle_compare(struct fields *fields) {
-  uint32_t number = take_u32(fields);
-  char **states = take_list(fields);
-  if (!well_formed(fields)) return false;
-  struct bytes frame = {0};
-  begin_frame(&frame, EXITED);
-  put_u32(&frame, number);
-  put_u8(&frame, 0);
-  put_u32(&frame, sees_all(states) ? 0 : 1);
-  for (int cost = 0; cost < 3; cost++) put_u64(&frame, 0);
-  return send_frame(&frame);
 }
 
 static bool handle_exec(struct fields *fields) {
@@ -172,6 +158,19 @@ static bool handle_flush(struct fields *fields) {
   return true;
 }
 
+static bool handle_compare(struct fields *fields) {
+  uint32_t number = take_u32(fields);
+  char **states = take_list(fields);
+  if (!well_formed(fields)) return false;
+  struct bytes frame = {0};
+  begin_frame(&frame, EXITED);
+  put_u32(&frame, number);
+  put_u8(&frame, 0);
+  put_u32(&frame, sees_all(states) ? 0 : 1);
+  for (int cost = 0; cost < 3; cost++) put_u64(&frame, 0);
+  return send_frame(&frame);
+}
+
 static bool handle_stat(struct fields *fields) {
   struct bytes frame = {0};
   begin_frame(&frame, STATS);
@@ -227,9 +226,9 @@ static const struct {
     {RUN, handle_run},   {EXEC, handle_exec},           {WRITE, handle_write},
     {DATA, handle_data}, {COPY, handle_copy},           {COMMIT, handle_commit},
     {EXIT, handle_exit}, {PRINT, handle_print},         {TEMPORARY, handle_temporary},
-    {KILL, handle_kill}, {KEEPALIVE, handle_keepalive}, {COMPARE, handle_compare},
+    {KILL, handle_kill}, {KEEPALIVE, handle_keepalive},
 #ifndef _WIN32
-    {FLUSH, handle_flush}, {STAT, handle_stat}, {ANSWER, handle_answer},
+    {FLUSH, handle_flush}, {STAT, handle_stat}, {ANSWER, handle_answer}, {COMPARE, handle_compare},
 #endif
 };
 

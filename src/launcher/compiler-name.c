@@ -18,11 +18,6 @@ static size_t name_length(const char *name) {
   return length;
 }
 
-static bool is_among(const char *const *words, const char *word, size_t length) {
-  while (*words != NULL && (strlen(*words) != length || strncmp(*words, word, length) != 0)) words++;
-  return *words != NULL;
-}
-
 /* Where the driver's own name begins, after any prefix. NULL if this is no compiler's name. */
 static const char *find_driver(const char *name) {
   if (*name == '.') return NULL;
@@ -30,29 +25,29 @@ static const char *find_driver(const char *name) {
     const char *word = end;
     while (word > name && word[-1] != '-') word--;
     size_t length = (size_t)(end - word);
-    if (is_among(COMPILERS, word, length)) return word;
+    if (is_listed_word(COMPILERS, word, length)) return word;
     bool is_version = length > 0 && strspn(word, "0123456789.") >= length;
-    if (word == name || !(is_version || is_among(VARIANTS, word, length))) return NULL;
+    if (word == name || !(is_version || is_listed_word(VARIANTS, word, length))) return NULL;
     end = word - 1;
   }
 }
 
-bool is_other_compiler(const char *arg) { return is_among(OTHER_COMPILERS, base_name(arg), name_length(base_name(arg))); }
+bool is_other_compiler(const char *arg) { return is_listed_word(OTHER_COMPILERS, base_name(arg), name_length(base_name(arg))); }
 
 bool is_wrapped_build_tool(const char *path) {
   static const char *const NAMES[] = WRAPPED_BUILD_TOOL_NAMES;
-  return is_among(NAMES, base_name(path), name_length(base_name(path)));
+  return is_listed_word(NAMES, base_name(path), name_length(base_name(path)));
 }
 
 bool runs_commands(const char *path) {
   static const char *const NAMES[] = COMMAND_STARTER_NAMES;
-  return is_among(NAMES, base_name(path), name_length(base_name(path)));
+  return is_listed_word(NAMES, base_name(path), name_length(base_name(path)));
 }
 
 bool is_workspace_wrapper(char *const *argv) {
   static const char *const FIRST_ARGS[] = {"--crate-name", "-vV", "-", NULL};
   if (argv[0] == NULL || argv[1] == NULL || argv[2] == NULL || looks_like_compiler(argv[0])) return false;
-  return argv[0][0] != '-' && is_other_compiler(argv[1]) && is_among(FIRST_ARGS, argv[2], strlen(argv[2]));
+  return argv[0][0] != '-' && is_other_compiler(argv[1]) && is_listed_word(FIRST_ARGS, argv[2], strlen(argv[2]));
 }
 
 bool looks_like_compiler(const char *arg) { return find_driver(base_name(arg)) != NULL || is_other_compiler(arg); }
@@ -61,7 +56,7 @@ bool is_served(const char *path) {
   static const char *const NAMES[] = ANALYZER_NAMES;
   size_t length = name_length(base_name(path));
   while (length > 0 && strchr("-0123456789.", base_name(path)[length - 1]) != NULL) length--;
-  return looks_like_compiler(path) || is_among(NAMES, base_name(path), length);
+  return looks_like_compiler(path) || is_listed_word(NAMES, base_name(path), length);
 }
 
 /* An architecture may have a version or a byte order: armv7a, mipsel. */
@@ -71,7 +66,7 @@ static bool starts_with_architecture(const char *name) {
   for (const char *const *each = NAMES; *each != NULL; each++) {
     if (strncmp(name, *each, strlen(*each)) != 0) continue;
     const char *rest = name + strlen(*each);
-    if (strspn(rest, "0123456789_v") > 0 || is_among(BYTE_ORDERS, rest, strcspn(rest, "-"))) return true;
+    if (strspn(rest, "0123456789_v") > 0 || is_listed_word(BYTE_ORDERS, rest, strcspn(rest, "-"))) return true;
   }
   return false;
 }

@@ -1,13 +1,19 @@
-/* Checks that paths resolve to the same files for the launcher as for the agent, whose mounts may differ. */
+/* Looks at files for the agent, whose mounts may differ from ours. Not on Windows. */
 #ifndef HG_PATH_STATES_H
 #define HG_PATH_STATES_H
 
-#include "platform.h"
+#include "wire.h"
 
 /*
  * Whether every path has the identity that the agent recorded. Mirrors src/base/files/path-states.ts, which defines the
  * format.
  */
 bool sees_all(char *const *states);
+
+/*
+ * Appends the `lstat` of each NUL-terminated absolute path, which spares the node's one thread that work. False if they are
+ * malformed. Spec: src/inputs/batch-checks.ts.
+ */
+bool put_stat_rows(struct bytes *rows, struct fields paths);
 
 #endif

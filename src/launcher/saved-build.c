@@ -17,22 +17,15 @@
 #include "text.h"
 #include "wire.h"
 
-static bool is_volatile(const char *variable) {
-  static const char *const NAMES[] = VOLATILE_VARIABLES;
-  size_t length = strcspn(variable, "=");
-  for (const char *const *name = NAMES; *name != NULL; name++)
-    if (strlen(*name) == length && strncmp(*name, variable, length) == 0) return true;
-  return false;
-}
-
 /* Mirrors `savedCall` in src/cli/build/saved-builds.ts. */
 static void name_call(const struct call *call, const char *cwd, char name[DIGEST_HEX_BYTES]) {
+  static const char *const VOLATILE[] = VOLATILE_VARIABLES;
   struct sha256 hash = begin_sha256();
   const char *head[] = {call->compiler, cwd, file_view(), text("%zu", list_length(call->args))};
   for (size_t i = 0; i < sizeof head / sizeof *head; i++) add_text(&hash, head[i]);
   for (char **arg = call->args; *arg != NULL; arg++) add_text(&hash, *arg);
   for (char **entry = sorted_list(environ); *entry != NULL; entry++)
-    if (!is_volatile(*entry)) add_text(&hash, *entry);
+    if (!is_listed_word(VOLATILE, *entry, strcspn(*entry, "="))) add_text(&hash, *entry);
   end_sha256_in_hex(&hash, name);
 }
 

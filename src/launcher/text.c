@@ -19,27 +19,10 @@ char *text(const char *format, ...) {
   return string;
 }
 
-const char *base_name(const char *path) {
-  const char *name = path;
-  for (const char *at = path; *at != '\0'; at++) {
-#ifdef _WIN32
-    if (*at == '\\' || *at == ':') name = at + 1;
-#endif
-    if (*at == '/') name = at + 1;
-  }
-  return name;
-}
-
 void *reallocate(void *old, size_t bytes) {
   void *fresh = realloc(old, bytes == 0 ? 1 : bytes);
   if (fresh == NULL) fatal(EXIT_NO_FALLBACK, NULL, "out of memory");
   return fresh;
-}
-
-size_t list_length(char *const *list) {
-  size_t count = 0;
-  while (list[count] != NULL) count++;
-  return count;
 }
 
 char **joined_lists(char *const *first, char *const *second) {

@@ -19,32 +19,20 @@
 #include "../text.h"
 #include "follow.h"
 
-/* These variables as the wrapper got them, in the form `NAME=value`. */
+/* These variables as the wrapper got them. */
 static const char *call_at_start, *library_at_start, *library_path_at_start;
 
-static const char *find_variable(char *const *env, const char *prefix) {
-  for (; env != NULL && *env != NULL; env++) {
-    if (strncmp(*env, prefix, strlen(prefix)) == 0) return *env;
-  }
-  return NULL;
-}
-
-const char *own_path(void) { return library_at_start == NULL ? "" : library_at_start + strlen(LIBRARY_VARIABLE "="); }
-
-const char *base_name(const char *path) {
-  const char *slash = strrchr(path, '/');
-  return slash == NULL ? path : slash + 1;
-}
+const char *own_path(void) { return library_at_start == NULL ? "" : library_at_start; }
 
 __attribute__((constructor)) static void begin(void) {
-  call_at_start = find_variable(environ, CALL_VARIABLE "=");
-  library_at_start = find_variable(environ, LIBRARY_VARIABLE "=");
-  library_path_at_start = find_variable(environ, "LD_LIBRARY_PATH=");
+  call_at_start = value_in(environ, CALL_VARIABLE);
+  library_at_start = value_in(environ, LIBRARY_VARIABLE);
+  library_path_at_start = value_in(environ, "LD_LIBRARY_PATH");
   hide_library();
 }
 
-static bool is_unchanged(char *const *env, const char *prefix, const char *at_start) {
-  const char *now = find_variable(env, prefix);
+static bool is_unchanged(char *const *env, const char *name, const char *at_start) {
+  const char *now = value_in(env, name);
   return now == NULL || at_start == NULL ? now == at_start : strcmp(now, at_start) == 0;
 }
 
@@ -60,9 +48,9 @@ static bool join(char path[PATH_MAX], const char *folder, size_t length, const c
 /* The program that `name` stands for in the PATH of `env`. NULL if there is none, or if a relative entry comes first. */
 static const char *resolve(char path[PATH_MAX], const char *name, char *const *env) {
   if (strchr(name, '/') != NULL) return name;
-  const char *folder = find_variable(env, "PATH=");
+  const char *folder = value_in(env, "PATH");
   if (folder == NULL) return NULL;
-  for (folder += strlen("PATH="); *folder == '/'; folder++) {
+  for (; *folder == '/'; folder++) {
     size_t length = strcspn(folder, ":");
     if (join(path, folder, length, name) && access(path, X_OK) == 0) return path;
     folder += length;
@@ -87,14 +75,13 @@ static void redirect(const char *program, char *const *argv, char *const *env) {
   if (call_at_start == NULL || own_path()[0] != '/' || program == NULL || argv == NULL || argv[0] == NULL) return;
   if (program[0] != '/' || !is_compiler(program) || access(program, X_OK) < 0) return;
   /* A cleared environment has lost the build's options. With other libraries, it is not the compiler that the node knows. */
-  if (!is_unchanged(env, CALL_VARIABLE "=", call_at_start) || !is_unchanged(env, "LD_LIBRARY_PATH=", library_path_at_start)) return;
+  if (!is_unchanged(env, CALL_VARIABLE, call_at_start) || !is_unchanged(env, "LD_LIBRARY_PATH", library_path_at_start)) return;
   /* A driver finds its files through argv[0], and the launcher starts it by its path. */
   char path[PATH_MAX];
   const char *named = resolve(path, argv[0], env);
   if (named == NULL || strcmp(named, program) != 0) return;
   if (!join(path, own_path(), (size_t)(base_name(own_path()) - own_path() - 1), "launcher")) return;
-  size_t count = 1;
-  while (argv[count] != NULL) count++;
+  size_t count = list_length(argv);
   const char *args[count + 3];
   args[0] = path;
   args[1] = FOLLOWED_OPTION;

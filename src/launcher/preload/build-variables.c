@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "../constants.h"
+#include "../text.h"
 #include "hidden.h"
 
 #define HIDDEN "HG_HIDDEN_"
@@ -18,16 +19,6 @@ enum { NAME_COUNT = sizeof NAMES / sizeof *NAMES - 1 };
 static char *saved[NAME_COUNT];
 static char storage[SAVED_MAX_BYTES];
 
-static bool is_named(const char *variable, const char *name) {
-  size_t length = strlen(name);
-  return strncmp(variable, name, length) == 0 && variable[length] == '=';
-}
-
-static bool has_variable(char *const *env, const char *name) {
-  while (env != NULL && *env != NULL && !is_named(*env, name)) env++;
-  return env != NULL && *env != NULL;
-}
-
 void save_build_variables(void) {
   if (environ == NULL) return;
   char **kept = environ, *end = storage;
@@ -38,7 +29,7 @@ void save_build_variables(void) {
     if (!is_hidden) *kept++ = *variable;
     if (strncmp(plain, "HG_", strlen("HG_")) != 0) continue;
     for (size_t i = 0; i < NAME_COUNT; i++) {
-      if (saved[i] != NULL || !is_named(plain, NAMES[i])) continue;
+      if (saved[i] != NULL || value_in((char *[]){(char *)plain, NULL}, NAMES[i]) == NULL) continue;
       fits = fits && HIDDEN_BYTES + strlen(plain) < (size_t)(storage + sizeof storage - end);
       if (!fits) break;
       saved[i] = end;
@@ -50,7 +41,7 @@ void save_build_variables(void) {
 }
 
 size_t add_build_variables(char *const *env, enum recipient recipient, char **copy) {
-  if (has_variable(env, "HG_BUILD")) return 0;
+  if (value_in(env, "HG_BUILD") != NULL) return 0;
   size_t count = 0;
   for (; env != NULL && env[count] != NULL; count++) {
     if (count == VARIABLES_MAX) return 0;
@@ -58,11 +49,11 @@ size_t add_build_variables(char *const *env, enum recipient recipient, char **co
   }
   size_t given = count;
   for (size_t i = 0; i < NAME_COUNT; i++) {
-    if (saved[i] == NULL || has_variable(env, NAMES[i])) continue;
+    if (saved[i] == NULL || value_in(env, NAMES[i]) != NULL) continue;
     if (copy != NULL) copy[count] = recipient == FOR_TOOL ? saved[i] : saved[i] + HIDDEN_BYTES;
     count++;
   }
-  if (count > given && recipient == FOR_WRAPPER && !has_variable(env, RESTORED_VARIABLE)) {
+  if (count > given && recipient == FOR_WRAPPER && value_in(env, RESTORED_VARIABLE) == NULL) {
     if (copy != NULL) copy[count] = (char *)RESTORED_VARIABLE "=1";
     count++;
   }

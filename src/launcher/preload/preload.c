@@ -14,12 +14,11 @@
 
 #include "../compiler-name.h"
 #include "../scratch.h"
+#include "../text.h"
 #include "build-variables.h"
-#include "command-runner.h"
 #include "hidden.h"
 #include "programs.h"
 #include "table.h"
-#include "unlisted-compiler.h"
 #include "wrapper-path.h"
 
 typedef int exec_function(const char *, char *const *, char *const *);
@@ -59,8 +58,7 @@ enum { PATH_VARIABLE_MAX_BYTES = 32 * 1024, ARGS_MAX = 8192 };
 static int start_as(const struct start *start, const char *file, char *const *env);
 
 static int start_command(struct start start, char *const *env) {
-  size_t count = 0;
-  while (start.argv[count] != NULL) count++;
+  size_t count = list_length(start.argv);
   if (count == 0 || count > ARGS_MAX) return -1;
   const char *before[] = {command_runner(), own_path(), start.command};
   SCRATCH(char *, argv, sizeof before / sizeof *before + count + 1);
@@ -114,8 +112,7 @@ static int start_tool(const struct start *start, const char *file, char *const *
 /* Starts the launcher, which takes its argv[0] for the compiler. */
 static int start_launcher(struct start start, const char *compiler, char *const *env) {
   const char *launcher = table_lookup("=launcher");
-  size_t count = 0;
-  while (start.argv[count] != NULL) count++;
+  size_t count = list_length(start.argv);
   if (launcher == NULL || count > ARGS_MAX) return -1;
   SCRATCH(char *, argv, count + 1);
   memcpy(argv, start.argv, (count + 1) * sizeof *argv);
@@ -148,8 +145,7 @@ static int start_routed(const struct start *given, const char *file, char *const
 }
 
 static int start_sccache(struct start start, const char *file, const char *compiler, char *const *env) {
-  size_t count = 0;
-  while (start.argv[count] != NULL) count++;
+  size_t count = list_length(start.argv);
   SCRATCH(char *, argv, count + 1);
   memcpy(argv, start.argv, (count + 1) * sizeof *argv);
   argv[1] = (char *)compiler;

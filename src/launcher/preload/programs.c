@@ -1,17 +1,18 @@
 #include "programs.h"
 
+#include <limits.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "../compiler-name.h"
+#include "../constants.h"
+#include "../program-file.h"
+#include "../scratch.h"
+#include "../switches.h"
 #include "../text.h"
 #include "table.h"
-
-const char *base_name(const char *path) {
-  const char *slash = strrchr(path, '/');
-  return slash == NULL ? path : slash + 1;
-}
 
 static bool is_sccache(const char *file) { return strcmp(base_name(file), "sccache") == 0; }
 
@@ -112,13 +113,11 @@ bool is_bazel(const char *file) {
 }
 
 bool is_driver(const char *file) {
-  static const char *const DRIVERS[] = {"gcc", "g++", "clang", "clang++", "gfortran", "flang", "gdc", "gccgo"};
+  static const char *const DRIVERS[] = {"gcc", "g++", "clang", "clang++", "gfortran", "flang", "gdc", "gccgo", NULL};
   if (file == NULL) return false;
   for (const char *part = base_name(file); *part != '\0'; part += strspn(part, "-")) {
     size_t length = strcspn(part, "-");
-    for (size_t i = 0; i < sizeof DRIVERS / sizeof *DRIVERS; i++) {
-      if (strlen(DRIVERS[i]) == length && strncmp(part, DRIVERS[i], length) == 0) return true;
-    }
+    if (is_listed_word(DRIVERS, part, length)) return true;
     part += length;
   }
   return false;
@@ -129,4 +128,65 @@ const char *wrapper_for_sccache(const char *file, char *const *argv) {
   if (!is_sccache(file)) return NULL;
   const char *record = table_lookup(argv[1]);
   return argv[1][0] == '/' && record != NULL && *record == '/' && access(record, X_OK) == 0 ? record : NULL;
+}
+
+/* A driver finds its files through argv[0]. */
+static bool finds_itself(const char *path, const char *called_as, char *const *env) {
+  const char *folders = value_in(env, "PATH");
+  SCRATCH(char, buffer, search_bytes(called_as, folders));
+  const char *found = find_program(buffer, called_as, folders);
+  return found != NULL && strcmp(found, path) == 0;
+}
+
+/* Whether the driver makes a relative path absolute as the launcher does. clang prefers PWD, which may contain links. */
+static bool has_same_cwd(enum driver driver, char *const *env) {
+  SCRATCH(char, cwd, PATH_MAX);
+  struct stat named, real;
+  const char *pwd = value_in(env, "PWD");
+  if (getcwd(cwd, PATH_MAX) == NULL || stat(cwd, &real) < 0) return false;
+  if (driver != CLANG_DRIVER || pwd == NULL || strcmp(pwd, cwd) == 0 || stat(pwd, &named) < 0) return true;
+  return named.st_ino != real.st_ino || named.st_dev != real.st_dev;
+}
+
+bool is_unlisted_compiler(const char *path, char *const *argv, char *const *env) {
+  if (path == NULL || argv == NULL || argv[0] == NULL || !looks_like_compiler(path)) return false;
+  if (strchr(path, '/') == NULL || !finds_itself(path, argv[0], env)) return false;
+  enum driver driver = driver_in(path);
+  if (driver == UNSUITABLE) return false;
+  if (is_other_compiler(path)) return path[0] == '/';
+  /* It may be an SDK's wrapper, such as Buildroot's, which the node runs once and follows (follow/follow.c). */
+  if (driver == OTHER_PROGRAM) return argv[0][0] == '/' && has_target_triple(path);
+  if (path[0] == '/') return true;
+  return may_stay_relative(argv) ? strcmp(path, argv[0]) == 0 : has_same_cwd(driver, env);
+}
+
+static const char *runner;
+
+void find_command_runner(void) {
+  const char *program = (const char *)getauxval(AT_EXECFN);
+  if (is_on(CACHE_COMMANDS_VARIABLE) && program != NULL && runs_commands(program)) runner = table_lookup("=commands");
+}
+
+const char *command_runner(void) { return runner; }
+
+/* The script in a shell's arguments, as in `sh -e -c SCRIPT` and `sh -ec SCRIPT`. NULL if there is none. */
+static const char *script_in(char *const *argv) {
+  for (; argv[0] != NULL && argv[1] != NULL && argv[1][0] == '-'; argv++)
+    if (argv[1][1] != '-' && argv[1][strlen(argv[1]) - 1] == 'c') return argv[2];
+  return NULL;
+}
+
+/* ninja runs every rule through a shell, and make does so for one with quotes. The launcher serves such a compile by itself. */
+static bool only_compiles(const char *script) {
+  size_t length = script == NULL ? 0 : strcspn(script, " \t");
+  if (length == 0 || length >= PATH_MAX || strpbrk(script, ";&|`(\n") != NULL) return false;
+  SCRATCH(char, program, length + 1);
+  *(char *)mempcpy(program, script, length) = '\0';
+  return is_other_compiler(program) || (is_served(program) && strstr(script, " -c ") != NULL);
+}
+
+/* make has to see for itself that a program cannot start, because it then reports that or tries a shell. */
+bool is_cacheable_command(const char *path, char *const *argv) {
+  if (runner == NULL || path == NULL || argv == NULL) return false;
+  return !runs_commands(path) && !is_hgbuild(path) && !only_compiles(script_in(argv)) && can_start(path);
 }

@@ -51,4 +51,19 @@ bool is_bazel(const char *file);
 /* Whether `file` is named like hgbuild, or like the launcher that its script runs. */
 bool is_hgbuild(const char *file);
 
+/*
+ * Whether `path` is a compiler that has no wrapper, such as an SDK's, and that does the same if the launcher starts it by its
+ * absolute path.
+ */
+bool is_unlisted_compiler(const char *path, char *const *argv, char *const *env);
+
+/* With `--cache-commands`, make and ninja start their commands through a program of ours. Call this when the library is loaded. */
+void find_command_runner(void);
+
+/* Its path, if this process is to use it. Otherwise NULL. */
+const char *command_runner(void);
+
+/* Whether the program at `path`, which may be NULL, is to be started through it. */
+bool is_cacheable_command(const char *path, char *const *argv);
+
 #endif

@@ -20,7 +20,6 @@
 #include "../start-fifo.h"
 #include "../text.h"
 #include "node-state.h"
-#include "pack.h"
 #include "recorded-paths.h"
 #include "recorded-variables.h"
 #include "sha256.h"

@@ -3,7 +3,7 @@
 #define HG_CALL_RECORD_H
 
 #include "../call.h"
-#include "last-run.h"
+#include "pack.h"
 
 /* Exits if the call has a record that still holds. Otherwise nothing is written or printed, and the hello asks for a record. */
 struct last_run repeat_call(const struct call *call);

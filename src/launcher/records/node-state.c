@@ -100,14 +100,12 @@ bool is_marked(const unsigned char *digest) {
   return slot_holds(slot, take_u32(&mark) | 1);
 }
 
-static bool starts_with(const char *entry, const char *prefix) { return strncmp(entry, prefix, strlen(prefix)) == 0; }
-
 /* Mirrors `isPathVariable` in src/inputs/node-state.ts. */
 static bool is_path_variable(const char *entry) {
   const char *value = strchr(entry, '=');
-  if (starts_with(entry, "PATH=")) return true;
+  if (has_start(entry, "PATH=")) return true;
   if (value == NULL || value == entry || value[1] != '/') return false;
-  return !starts_with(entry, "PWD=") && !starts_with(entry, "OLDPWD=") && !starts_with(entry, "_=") && !starts_with(entry, "HG_");
+  return !has_start(entry, "PWD=") && !has_start(entry, "OLDPWD=") && !has_start(entry, "_=") && !has_start(entry, "HG_");
 }
 
 static uint32_t sum_of_path_variables(void) {

@@ -11,11 +11,6 @@
 #include "recorded-paths.h"
 #include "sha256.h"
 
-static bool is_among(const char *word, const char *const *words) {
-  while (*words != NULL && strcmp(word, *words) != 0) words++;
-  return *words != NULL;
-}
-
 /* This only names a record, so a mistake costs hits and nothing else. The node decides which calls form a set. */
 char **masked_arguments(char *const *args) {
   static const char *const BEFORE_OUTPUT[] = {"-o", "-MF", "-MT", "-MQ", NULL};
@@ -25,9 +20,9 @@ char **masked_arguments(char *const *args) {
   for (const char *before = ""; *args != NULL; before = *args++) {
     const char *name = base_name(*args), *extension = strrchr(name, '.'), *arg = *args;
     compiles |= strcmp(arg, "-c") == 0;
-    if (is_among(before, BEFORE_OUTPUT)) {
+    if (is_listed_word(BEFORE_OUTPUT, before, strlen(before))) {
       arg = "";
-    } else if (*arg != '-' && extension != NULL && is_among(extension, SOURCES)) {
+    } else if (*arg != '-' && extension != NULL && is_listed_word(SOURCES, extension, strlen(extension))) {
       arg = text("%.*s%s", (int)(name - arg), arg, extension);
       has_source = true;
     }

@@ -3,9 +3,19 @@
 #define HG_PACK_H
 
 #include "../wire.h"
-#include "last-run.h"
 
 #include <sys/types.h>
+
+/* What a record says about its call, even if it no longer holds. */
+struct last_run {
+  /* False if records cannot be used at all. */
+  bool has_state;
+  bool is_compile;
+  /* 0 if it is unknown. */
+  double cost_ms;
+  /* NULL-terminated, or NULL if they are unknown. */
+  char **outputs;
+};
 
 /* What a launcher needs to repeat a hit, and to report it. */
 struct hit {

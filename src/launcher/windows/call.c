@@ -11,7 +11,7 @@
 #include "../wrapper-record.h"
 #include "command-line.h"
 #include "drives.h"
-#include "exec.h"
+#include "programs.h"
 #include "short-names.h"
 #include "wide.h"
 

@@ -13,7 +13,7 @@
 #include "../text.h"
 #include "call.h"
 #include "command-line.h"
-#include "exec.h"
+#include "programs.h"
 #include "wide.h"
 
 static const struct call *call;

@@ -10,20 +10,51 @@
 #include <windows.h>
 
 #include "../agent-socket.h"
+#include "../commands.h"
 #include "../compiler-name.h"
 #include "../constants.h"
 #include "../ending.h"
 #include "../find-compiler.h"
-#include "../session.h"
 #include "../user-path.h"
 #include "agent-pipe.h"
 #include "call.h"
-#include "interrupts.h"
+#include "children.h"
 #include "wide.h"
+
+/* Ctrl-C and the closing of the console window set this event instead of killing us. Children receive them themselves. */
+static HANDLE interrupted;
+
+static BOOL WINAPI on_interrupt(DWORD what) {
+  (void)what;
+  SetEvent(interrupted);
+  return TRUE;
+}
+
+/* Executes the agent's commands until the call ends or the connection is lost. */
+static _Noreturn void serve_agent(const struct call *call) {
+  if (!send_hello(call)) handle_agent_loss();
+  set_recursion_guard();
+  ULONGLONG received_at = GetTickCount64();
+  for (;;) {
+    HANDLE events[2 + CHILDREN_EVENTS_MAX] = {interrupted, agent_read_event()};
+    DWORD count = 2 + children_events(events + 2);
+    ULONGLONG silence = GetTickCount64() - received_at;
+    DWORD timeout = silence < LAUNCHER_SILENCE_MS ? (DWORD)(LAUNCHER_SILENCE_MS - silence) : 0;
+    if (WaitForMultipleObjects(count, events, FALSE, timeout) == WAIT_TIMEOUT) handle_agent_silence(call->args);
+    if (WaitForSingleObject(interrupted, 0) == WAIT_OBJECT_0) exit_with_code((int)STATUS_CONTROL_C_EXIT);
+    if (WaitForSingleObject(agent_read_event(), 0) == WAIT_OBJECT_0) {
+      if (!receive_from_agent()) handle_agent_loss();
+      received_at = GetTickCount64();
+      if (!handle_commands()) handle_agent_loss();
+    }
+    if (!serve_children()) handle_agent_loss();
+  }
+}
 
 int main(int count, char **args) {
   if (count == 2 && strcmp(args[1], CHECK_PIPE_OPTION) == 0) return !is_own_pipe(GetStdHandle(STD_INPUT_HANDLE));
-  install_interrupt_handler();
+  interrupted = CreateEventW(NULL, TRUE, FALSE, NULL);
+  SetConsoleCtrlHandler(on_interrupt, TRUE);
   struct call call = read_windows_call();
   prepare_ending(&call);
   char *path = without_wrappers(variable("PATH"));

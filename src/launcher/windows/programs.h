@@ -24,4 +24,7 @@ void kill_program(const struct program *program);
 /* Closes the handles and lets remaining descendants keep running, as they would without hgbuild. */
 void release_program(const struct program *program);
 
+/* Emulates exec: runs a program and exits with its code. Returns an errno if it cannot be started. */
+int exec_command_line(const char *program, wchar_t *line);
+
 #endif
