@@ -8,7 +8,7 @@ export const OUTCOME_LABELS: { readonly [Each in BarOutcome]: string } = {
   here: 'local',
   failed: 'failed',
   running: 'running',
-  guess: 'started early',
+  guess: 'compiled ahead',
 }
 
 /** `1 min 12 s`, `4.2 s`, `35 ms`. */

@@ -65,9 +65,9 @@ export function metrics({ totals, ahead, sampling, status, process }: MetricsCom
   counts('served_cpu_seconds_total', 'CPU time of the compiles for others.', 'client', () =>
     inSeconds(totals.cpuMsByClient),
   )
-  total('ahead_compiles_total', 'Ahead-of-time compiles, run before a build requested them.', (made) => made.compiles)
-  total('ahead_used_total', 'Ahead-of-time results that builds used.', ({ used }) => used)
-  total('ahead_vain_cpu_seconds_total', 'CPU time wasted on ahead-of-time compiles.', ({ vainMs = 0 }) => vainMs / 1000)
+  total('ahead_compiles_total', 'Compiles on save.', (made) => made.compiles)
+  total('ahead_used_total', 'Results of compiles on save that builds used.', ({ used }) => used)
+  total('ahead_vain_cpu_seconds_total', 'CPU time wasted on compiles on save.', ({ vainMs = 0 }) => vainMs / 1000)
   counts('sampling_checks_total', 'Remote compiles that were repeated, by result.', 'result', () => [
     ['same', sampling.checks - sampling.mismatches],
     ['different', sampling.mismatches],

@@ -136,7 +136,7 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/\b12D3\w+/g, 'ID'],
   [/\b(?:gcc|clang) [\d.]+ \(\S+\)/g, 'COMPILER'],
   [/ ok {2}.*/g, ' ok'], // The self-test's measurements.
-  [/ · \d+ (?:started early|compiled ahead)/g, ''], // Whether a guess is in time depends on the machines' speed.
+  [/ · \d+ started early by compiling ahead/g, ''], // Whether a guess is in time depends on the machines' speed.
   [/\b(?:x64|arm64)\b/g, 'ARCH'],
   [/\b(?:worker|coordinator)\b/g, 'ROLE'],
   [/[\d.]+ m?s\b|(?<= )-(?= )/g, 'TIME'],

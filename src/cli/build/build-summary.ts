@@ -25,7 +25,7 @@ const PEERS_SHOWN = 5
 
 /** `142 compiles: 20 cached, 76 on fast-box, 40 on pi, 6 here (6 with warnings) · 4 configure tests · 12.3 s` */
 export function summaryLine(summary: BuildSummary, ms: number): string {
-  const early = summary.startedEarly ? [`${summary.startedEarly} started early`] : []
+  const early = summary.startedEarly ? [`${summary.startedEarly} started early by compiling ahead`] : []
   const others = [...unsplitPart(summary), ...probesPart(summary), ...linksPart(summary), ...commandsPart(summary)]
   return [compilesPart(summary), ...early, ...others, elapsed(ms)].join(' · ')
 }
@@ -55,7 +55,7 @@ function compilesPart(summary: BuildSummary): string {
   const remote = Object.values(byPlace).reduce((sum, count) => sum + count, 0)
   const local = Math.max(0, compiles - remote - cached)
   const places = [
-    ...(cached > 0 ? [`${cached} cached${ahead > 0 ? ` (${ahead} ready before it began)` : ''}`] : []),
+    ...(cached > 0 ? [`${cached} cached${ahead > 0 ? ` (${ahead} compiled on save)` : ''}`] : []),
     ...peersPart(byPlace),
   ]
   const reasons = sortedByCount(splitByCause(localReasons, localCauses)).map(([code, count]) =>

@@ -60,8 +60,8 @@ export function statsTable(stats: Stats, paint: Paint = PLAIN): string {
     ...parts(byPeer),
     total('local calls', calls - remote - cached),
     ...parts(splitByCause(byReason, stats.byCause), briefReason),
-    ...(early + vainMs === 0 ? [] : [total('compiled ahead', early), ...usageRows(used, vainMs, 'saves')]),
-    ...(started === 0 ? [] : [total('guessed during builds', started), ...usageRows(guessed, unusedMs, 'guesses')]),
+    ...(early + vainMs === 0 ? [] : [total('compiled on save', early), ...usageRows(used, vainMs, 'saves')]),
+    ...(started === 0 ? [] : [total('compiled ahead', started), ...usageRows(guessed, unusedMs, 'compiling ahead')]),
     ...(grouped === 0 ? [] : [['  preprocessed in groups', String(grouped)]]),
     ...(cache + peer === 0
       ? []
@@ -93,7 +93,7 @@ const NOT_REPEATED: Readonly<Record<string, string>> = {
 } satisfies Record<RecordFailure | 'no-record', string>
 
 /** What became of compiles that no build had asked for. */
-function usageRows(used: number, wastedMs: number, cause: 'saves' | 'guesses'): readonly (readonly TableCell[])[] {
+function usageRows(used: number, wastedMs: number, cause: string): readonly (readonly TableCell[])[] {
   return [
     ['  used by builds', String(used)],
     [`  CPU time wasted on ${cause}`, elapsed(wastedMs)],

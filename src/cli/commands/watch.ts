@@ -24,7 +24,7 @@ export const watch: Command = {
       if (news === null) {
         const hint =
           'it needs Linux or macOS, and a node that was not started with `--ahead off` (HG_AHEAD, or `ahead` in config.toml)'
-        throw commandFailed('compiling ahead is not enabled on the local node', hint)
+        throw commandFailed('compiling on save is not enabled on the local node', hint)
       }
       if (last === undefined) terminal.err(`hg watch: waiting for changes in ${printable(folder)}\n`)
       last = news.last

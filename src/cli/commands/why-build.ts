@@ -94,7 +94,7 @@ export function buildText(
         each.whyIdle ?? '-',
       ]),
     ]),
-    ...(lookAhead ? [`${paint.strong('Looking ahead:')}\n${indented(lookAheadText(lookAhead, elapsed))}`] : []),
+    ...(lookAhead ? [`${paint.strong('Compiling ahead:')}\n${indented(lookAheadText(lookAhead, elapsed))}`] : []),
     ...reasons('Why locally:', local),
     ...reasons('Why not from the cache:', misses),
     ...(commands ? [otherCommands(commands, columns, paint)] : []),

@@ -76,7 +76,7 @@ export const why: Command = {
     if (isSearch) terminal.out(`${paint.strong('Found by name:')} ${printable(job?.path ?? 'in another directory')}\n`)
     if (guess && !(job && (await isOutdated(ask, guess, job))))
       terminal.out(
-        `${paint.strong('Sent as a guess:')} to ${printable(guess.peer)}, at ${dayAndTime(guess.at, now)}.\n`,
+        `${paint.strong('Compiled ahead:')} sent to ${printable(guess.peer)}, at ${dayAndTime(guess.at, now)}.\n`,
       )
     return EXIT.ok
   },

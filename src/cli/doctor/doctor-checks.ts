@@ -229,6 +229,6 @@ async function checkWatches({ ask }: CheckContext): Promise<readonly Diagnosis[]
   if (status.refused === null) return [ok(watched)]
   const limit = process.platform === 'linux' ? REFUSALS[status.refused] : undefined
   const todo = limit === undefined ? DOCTOR_ADVICE['close-watchers'] : DOCTOR_ADVICE['raise-watches'](limit)
-  const found = `the system’s limit on file watches is reached (${status.refused}): only ${watched}; files elsewhere are not compiled ahead`
+  const found = `the system’s limit on file watches is reached (${status.refused}): only ${watched}; files elsewhere are not compiled on save`
   return [warn(found, todo)]
 }

@@ -24,7 +24,7 @@ const RECORDS: Readonly<Record<RecordName, { readonly effect: string; readonly a
     afterLoss: 'run `hg cache clear` if a project has been marked local-only after it was built',
   },
   'sources.sqlite': {
-    effect: 'the node does not look ahead of builds',
+    effect: 'the node does not compile ahead',
     afterLoss: 'rebuild private and local-only projects from scratch',
   },
 }

@@ -87,7 +87,7 @@ function filesOn(
 ): readonly string[] {
   return jobsOn(machine, activity).map(({ subject, startedAt, runsMs = now - startedAt, client, peer, guess }) => {
     const before = `${elapsed(Math.max(0, runsMs)).padStart(8)}  `
-    const after = `${peer === null ? '' : `  for ${client}`}${guess ? '  (started early)' : ''}`
+    const after = `${peer === null ? '' : `  for ${client}`}${guess ? '  (compiled ahead)' : ''}`
     const room = Math.max(PATH_MIN_COLUMNS, columns - before.length - textWidth(after))
     return before + (textWidth(subject) <= room ? subject : `…${endWithin(subject, room - 1)}`) + after
   })

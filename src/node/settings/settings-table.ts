@@ -133,7 +133,7 @@ export const SETTINGS = {
   ahead: setting('--ahead WHERE', {
     kind: oneOf('peers', 'all', 'off'),
     fallback: () => 'peers' as const,
-    help: "Where files are [compiled before a build asks for them](look-ahead.md#compiling-on-save): `peers` compiles saved files only on other machines, and `all` also on this machine's idle cores. `off` also stops [looking ahead](look-ahead.md) during a build.",
+    help: "Where files are [compiled on save](look-ahead.md#compiling-on-save): `peers` compiles saved files only on other machines, and `all` also on this machine's idle cores. `off` also stops [compiling ahead](look-ahead.md) during a build.",
   }),
   sampling: toggle('--no-sampling', {
     help: "Do not [repeat a few of the other machines' compiles](cache.md#checking-results) between builds. By default the node does so, to find a machine that returns wrong objects.",

@@ -59,7 +59,7 @@ export function lookAheadText(
   { compiles, startedEarly, sparedMs, obstacle, limit }: LookAhead,
   span: (ms: number) => string,
 ): string {
-  if (obstacle !== null) return `No compiles were started early, because ${obstacle}.`
+  if (obstacle !== null) return `Nothing was compiled ahead, because ${obstacle}.`
   const gain = `${startedEarly} of ${compiles} compiles began before the build asked for them, which spared its jobs ${span(sparedMs)} of waiting.`
   return limit === undefined ? gain : `${gain} Many did not, because ${limit}.`
 }

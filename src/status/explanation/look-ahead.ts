@@ -8,7 +8,7 @@ const OBSTACLES: Readonly<Record<LookAheadFinding, string>> = {
   'other-options': 'the build used other options than its build files revealed',
   'generated-inputs': 'the build generated their sources or headers just before it compiled them',
   'no-room': 'the build reached them before another machine had room',
-  'not-used': 'the guesses failed, or had other options or inputs than the build’s calls',
+  'not-used': 'the compiles that ran ahead failed, or had other options or inputs than the build’s calls',
 }
 
 const STOPPED = 'the build stopped before it reached those that had been started'

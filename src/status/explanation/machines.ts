@@ -42,7 +42,7 @@ export function machinesOf(build: RecordedBuild, timeline: Timeline, local: read
     part === 'compilesMs' ? ms * Math.max(0, 1 - Math.max(awaited, running) / allSlots) : 0,
   )
   const scarce = hasLeftGuesses(build)
-    ? 'the build stopped before it used what was started early'
+    ? 'the build stopped before it used what was compiled ahead'
     : 'too few compiles were ready at once'
   const callsOn = Map.groupBy(calls, ({ call }) => call.peer)
   const compiledMs = sumOf(compiled, ({ shareMs }) => shareMs)

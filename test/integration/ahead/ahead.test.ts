@@ -40,7 +40,7 @@ test('what a saved header changes is ready before the next build begins', async 
   await mesh.watching()
   project.write('include/all.h', '#include "some.h"\nstatic inline int all(int x) { return x + 2; }\n')
   await mesh.compiled(5)
-  assert.match(await built(project), /5 compiles: 5 cached \(5 ready before it began\)/)
+  assert.match(await built(project), /5 compiles: 5 cached \(5 compiled on save\)/)
   assert.equal((await mesh.ahead())['used'], 5)
 })
 

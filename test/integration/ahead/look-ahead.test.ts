@@ -142,11 +142,11 @@ add_library(extra OBJECT EXCLUDE_FROM_ALL other.cc)`
       const why = async (name: string) => (await runCommand([HG, 'why', join(cwd, name)], { cwd, env })).stdout
       await mustRun([...HGBUILD, '--no-remote', 'gcc', '-shared', './plain.c', 'warned.c'], { cwd, env })
       await pausedBuild([...HGBUILD, 'make'], { cwd, env, guesses: 1 })
-      assert.match(await why('tuned.c'), /^No build compiled .*\nSent as a guess: to worker/)
+      assert.match(await why('tuned.c'), /^No build compiled .*\nCompiled ahead: sent to worker/)
       for (const name of ['plain.c', 'unity.c']) assert.doesNotMatch(await why(name), /guess/)
       await mustRun([...HGBUILD, 'gcc', '-S', 'plain.c'], { cwd, env })
       await pausedBuild([...HGBUILD, 'make', '-B', 'CFLAGS=-O1'], { cwd, env, guesses: 3 })
-      assert.match(await why('plain.c'), /Sent as a guess/)
+      assert.match(await why('plain.c'), /Compiled ahead: sent/)
     })
 
     // The second compile runs untouched, so the node does not learn its headers.
@@ -160,7 +160,7 @@ add_library(extra OBJECT EXCLUDE_FROM_ALL other.cc)`
           'lib/key.h': 'extern int key;',
         })
         const isGuessed = async (name: string) =>
-          /Sent as a guess/.test((await runCommand([HG, 'why', join(cwd, name)], { cwd, env })).stdout)
+          /Compiled ahead: sent/.test((await runCommand([HG, 'why', join(cwd, name)], { cwd, env })).stdout)
         const guessed = () => Promise.all(['table.c', 'demo.c', 'tuned.c'].map(isGuessed))
         await mustRun([...HGBUILD, '--no-remote', 'gcc', option, '-c', 'licence.c'], { cwd, env })
         await mustRun([...HGBUILD, 'gcc', '-S', 'tuned.c'], { cwd, env })

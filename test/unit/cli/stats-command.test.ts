@@ -26,12 +26,12 @@ function line(stats: Partial<Parameters<typeof statsTable>[0]>, begin: string): 
   return lines.find((each) => each.startsWith(begin))?.replace(/(\S) {2,}/, '$1 | ')
 }
 
-test('compiles ahead are listed only if there were any', () => {
+test('compiles on save are listed only if there were any', () => {
   const ahead = { compiles: 12, used: 9, vainMs: 3_400 }
-  assert.equal(line({ ahead }, 'compiled ahead'), 'compiled ahead | 12')
+  assert.equal(line({ ahead }, 'compiled on save'), 'compiled on save | 12')
   assert.equal(line({ ahead }, '  used'), '  used by builds | 9')
   assert.equal(line({ ahead }, '  CPU'), '  CPU time wasted on saves | 3.4 s')
-  assert.equal(line({ ahead: {} }, 'compiled ahead'), undefined)
+  assert.equal(line({ ahead: {} }, 'compiled on save'), undefined)
 })
 
 test('the cache has a rate once it was asked', () => {

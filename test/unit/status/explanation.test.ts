@@ -215,7 +215,7 @@ test('a build that stopped with guesses under way blames neither them nor its -j
   assert.match(lookAhead?.obstacle ?? '', /stopped before it reached/)
   assert.match(machines[1]?.whyIdle ?? '', /stopped before it used/)
   assert.equal(bestChange, null)
-  assert.match(explainBuild(build).lookAhead?.obstacle ?? '', /guesses failed/)
+  assert.match(explainBuild(build).lookAhead?.obstacle ?? '', /ran ahead failed/)
 })
 
 test('a script is not told to take -j', () => {

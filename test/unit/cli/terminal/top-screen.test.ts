@@ -61,7 +61,7 @@ test('a first build has the progress that its build files tell, and guesses are 
   }))
   const screen = topScreen({ now: 10_000, nodes: NODES, activity, last: undefined }, { columns: 80, rows: 24 })
   assert.match(screen, /50 of 200 compiles, 0 cached, about 15(?:\.0)? s left/)
-  assert.match(screen, /src\/server\.c {2}for desk {2}\(started early\)$/)
+  assert.match(screen, /src\/server\.c {2}for desk {2}\(compiled ahead\)$/)
 })
 
 test('a long path is shortened from its beginning, and keeps its marks', () => {
@@ -71,7 +71,7 @@ test('a long path is shortened from its beginning, and keeps its marks', () => {
     running: node.running.map((job) => ({ ...job, subject, guess: true })),
   }))
   const screen = topScreen({ now: 10_000, nodes: NODES, activity, last: undefined }, { columns: 80, rows: 24 })
-  assert.match(screen, / s {2}…\S+\/server\.c {2}for desk {2}\(started early\)$/)
+  assert.match(screen, / s {2}…\S+\/server\.c {2}for desk {2}\(compiled ahead\)$/)
 })
 
 test('nothing is wider or higher than the terminal', () => {

@@ -57,7 +57,7 @@ suite('the summary of a build', () => {
 
   test('what was ready when it began', () => {
     const summary = { compiles: 9, cached: 9, ahead: 7, byPlace: {}, localReasons: {}, ms: 0 }
-    assert.equal(summaryLine(summary, 900), '9 compiles: 9 cached (7 ready before it began) · 900 ms')
+    assert.equal(summaryLine(summary, 900), '9 compiles: 9 cached (7 compiled on save) · 900 ms')
   })
 
   test('omits empty counts', () => {
