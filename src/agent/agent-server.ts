@@ -1,3 +1,4 @@
+import { disposable } from '../base/async/disposable.ts'
 import { chmod, rm } from 'node:fs/promises'
 import { createServer, type Server, type Socket } from 'node:net'
 import { repeat } from '../base/async/repeat.ts'
@@ -195,11 +196,8 @@ async function listenIn(folder: string, accept: (socket: Socket) => void): Promi
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
     const umask = process.umask(0o077) // Nobody else may connect before the chmod.
-    try {
-      nearAgent(folder, (path) => server.listen({ path, backlog: LAUNCHERS_MAX }, () => resolve()))
-    } finally {
-      process.umask(umask)
-    }
+    using _process = disposable(() => process.umask(umask))
+    nearAgent(folder, (path) => server.listen({ path, backlog: LAUNCHERS_MAX }, () => resolve()))
   })
   if (!isPipe) await chmod(address, 0o600) // Any client of this socket can have files written as this user.
   return server

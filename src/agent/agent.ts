@@ -1,4 +1,5 @@
 import assert from 'node:assert'
+import { disposable } from '../base/async/disposable.ts'
 import type { TreeFile } from '../action/input-tree.ts'
 import type { LocalReason } from '../action/local-reason.ts'
 import { untilAborted } from '../base/async/until-aborted.ts'
@@ -168,15 +169,12 @@ async function runAndRecord(
     },
   }
   const ended = jobs.begin(running)
-  try {
-    const finished = followed ?? (await untilAbandoned(call, run(components, call, planned)))
-    const isPrivate = outputsEnded(call.launcher.heldFiles) || running.isPrivate
-    record(components, call, { ...planned, isPrivate }, finished)
-    return { finished, isPrivate }
-  } finally {
-    outputsEnded()
-    ended()
-  }
+  using _job = disposable(ended)
+  using _outputs = disposable(outputsEnded)
+  const finished = followed ?? (await untilAbandoned(call, run(components, call, planned)))
+  const isPrivate = outputsEnded(call.launcher.heldFiles) || running.isPrivate
+  record(components, call, { ...planned, isPrivate }, finished)
+  return { finished, isPrivate }
 }
 
 /** The files that a call may write, as far as they are known. Nothing is made from those of a configure test. */

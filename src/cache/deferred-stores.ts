@@ -1,6 +1,5 @@
 import { DEFERRED_STORES_MAX } from '../base/limits/limits.ts'
-import type { CompileResult } from './compile-result.ts'
-import { outputBytes } from './compile-result.ts'
+import { type CompileResult, outputBytes } from './compile-result.ts'
 import type { ActionKey } from './digest.ts'
 import type { QuietTimes } from './store/quiet-times.ts'
 

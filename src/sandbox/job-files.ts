@@ -1,3 +1,4 @@
+import { disposable } from '../base/async/disposable.ts'
 import {
   chmodSync,
   closeSync,
@@ -89,15 +90,12 @@ export async function collectFiles(
 async function readRegular(root: string, path: string, maxBytes: number): Promise<Uint8Array | undefined> {
   const file = ifThere(() => openRegular(root, path))
   if (file === undefined) return undefined
-  try {
-    const found = fstatSync(file)
-    if (!found.isFile()) return undefined
-    if (found.size > maxBytes)
-      throw new RunnerError({ code: 'RUNNER_TOO_LARGE', what: 'output' }, `${path} is too large`)
-    return await readWhole(file, found.size)
-  } finally {
-    closeSync(file)
-  }
+  using _file = disposable(() => closeSync(file))
+  const found = fstatSync(file)
+  if (!found.isFile()) return undefined
+  if (found.size > maxBytes)
+    throw new RunnerError({ code: 'RUNNER_TOO_LARGE', what: 'output' }, `${path} is too large`)
+  return await readWhole(file, found.size)
 }
 
 function openRegular(root: string, path: string): number | undefined {

@@ -1,3 +1,4 @@
+import { disposable } from '../base/async/disposable.ts'
 import { existsSync, realpathSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import {
@@ -208,26 +209,23 @@ class SandboxRunner implements CompilerRunner {
     list: Uint8Array | undefined,
     signal: AbortSignal,
   ): Promise<RunResult> {
-    try {
-      if (request.tree !== undefined && request.tree.view !== this.view)
-        throw new RunnerError({ code: 'RUNNER_VIEW_CHANGED' }, 'the exposed directories have changed')
-      const { early, resources, isObserved } = request
-      if (list === undefined || request.files.length > 0 || early) await placeFiles(sandbox.root, paths, request.files)
-      if (list !== undefined) await placeList(sandbox.root, list)
-      const confined = this.sandbox.kind === 'namespaces'
-      const args = confined ? request.args : plainArguments(request, sandbox.root, paths)
-      const argv = [request.calledAs ?? request.compiler, ...args]
-      const env = this.#environment(request)
-      const command = { cwd: paths.cwd, argv, env, placing: list !== undefined, resources, isObserved }
-      const run = () => sandbox.run(command, signal)
-      const watched = early && paths.outputs[request.outputs.indexOf(early.path)]
-      const end = await (early && watched
-        ? withEarlyOutput(this.#init, { ...early, path: sandbox.root + watched }, run)
-        : run())
-      return await this.#result(sandbox.root, request, paths.outputs, end)
-    } finally {
-      sandbox.discard()
-    }
+    using _sandbox = disposable(() => sandbox.discard())
+    if (request.tree !== undefined && request.tree.view !== this.view)
+      throw new RunnerError({ code: 'RUNNER_VIEW_CHANGED' }, 'the exposed directories have changed')
+    const { early, resources, isObserved } = request
+    if (list === undefined || request.files.length > 0 || early) await placeFiles(sandbox.root, paths, request.files)
+    if (list !== undefined) await placeList(sandbox.root, list)
+    const confined = this.sandbox.kind === 'namespaces'
+    const args = confined ? request.args : plainArguments(request, sandbox.root, paths)
+    const argv = [request.calledAs ?? request.compiler, ...args]
+    const env = this.#environment(request)
+    const command = { cwd: paths.cwd, argv, env, placing: list !== undefined, resources, isObserved }
+    const run = () => sandbox.run(command, signal)
+    const watched = early && paths.outputs[request.outputs.indexOf(early.path)]
+    const end = await (early && watched
+      ? withEarlyOutput(this.#init, { ...early, path: sandbox.root + watched }, run)
+      : run())
+    return await this.#result(sandbox.root, request, paths.outputs, end)
   }
 
   renew(): Promise<void> {

@@ -1,3 +1,4 @@
+import { disposable } from '../base/async/disposable.ts'
 import { withDeadline } from '../base/async/deadline.ts'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
@@ -125,14 +126,11 @@ export class ToolchainFetcher {
     const session = await withDeadline(clock, TRANSFER_SILENCE_MS, signal, (deadline) =>
       mesh.open(peer, TOOLCHAIN_PROTOCOL, deadline),
     )
-    try {
-      await withDeadline(clock, TRANSFER_SILENCE_MS, signal, (deadline) =>
-        session.write(encodeToolchainMessage(request), deadline),
-      )
-      return await receive(session)
-    } finally {
-      session.abort(OVER)
-    }
+    using _session = disposable(() => session.abort(OVER))
+    await withDeadline(clock, TRANSFER_SILENCE_MS, signal, (deadline) =>
+      session.write(encodeToolchainMessage(request), deadline),
+    )
+    return await receive(session)
   }
 }
 

@@ -1,3 +1,4 @@
+import { disposable } from '../base/async/disposable.ts'
 import type { PlacedPart, TreeFile } from '../action/input-tree.ts'
 import type { RunFile, RunRequest, RunTree } from '../action/runner.ts'
 import type { ByteBudget } from '../base/async/byte-budget.ts'
@@ -133,14 +134,11 @@ export class TreeIntake {
     if (total > INPUT_MAX_BYTES) throw refused('too-large')
     const giveBack = this.#components.memory.take(total)
     if (giveBack === undefined) throw refused('busy')
-    try {
-      const numberOf = new Map(requested.files.map((file, index) => [file, requested.numbers[index] ?? 0]))
-      const lacking = wanted.map((file) => ({ ...file, number: numberOf.get(file) ?? 0 }))
-      const received = await askForContents(session, lacking, signal)
-      for (const [at, { digest }] of wanted.entries()) await contents.write(digest, received[at] ?? new Uint8Array())
-    } finally {
-      giveBack()
-    }
+    using _memory = disposable(giveBack)
+    const numberOf = new Map(requested.files.map((file, index) => [file, requested.numbers[index] ?? 0]))
+    const lacking = wanted.map((file) => ({ ...file, number: numberOf.get(file) ?? 0 }))
+    const received = await askForContents(session, lacking, signal)
+    for (const [at, { digest }] of wanted.entries()) await contents.write(digest, received[at] ?? new Uint8Array())
   }
 
   #sourceOf({ digest }: RunFile): string {

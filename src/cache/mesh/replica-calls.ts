@@ -7,12 +7,10 @@ import {
   CACHE_TRANSFER_MS,
   CACHE_WAIT_MS,
 } from '../../base/limits/cache-limits.ts'
-import type { CacheReply, CacheRequest } from '../../protocols/cache.ts'
-import { decodeCacheReply, encodeCacheRequest, encodeOutputsHeader } from '../../protocols/cache.ts'
+import { type CacheReply, type CacheRequest, decodeCacheReply, encodeCacheRequest, encodeOutputsHeader } from '../../protocols/cache.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
 import { sendBytes } from '../../protocols/transfer.ts'
-import type { ActionResult } from '../action-result.ts'
-import { decodeActionResult, encodeActionResult } from '../action-result.ts'
+import { type ActionResult, decodeActionResult, encodeActionResult } from '../action-result.ts'
 import type { ActionKey } from '../digest.ts'
 import type { ResultMemory } from '../result-memory.ts'
 import { type CacheEntry, packOutputs, receiveOutputs, totalBytes } from './cache-entry.ts'

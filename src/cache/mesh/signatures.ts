@@ -1,5 +1,4 @@
-import type { ActionResult } from '../action-result.ts'
-import { encodeUnchecked } from '../action-result.ts'
+import { type ActionResult, encodeUnchecked } from '../action-result.ts'
 import type { ActionKey } from '../digest.ts'
 
 /** Signs and verifies with the keys that peer IDs are derived from. */

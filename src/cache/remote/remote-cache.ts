@@ -12,8 +12,7 @@ import {
   STORAGE_PREFETCHES_MAX,
 } from '../../base/limits/storage-limits.ts'
 import type { ActionResult } from '../action-result.ts'
-import type { ActionKey } from '../digest.ts'
-import { keysIn } from '../digest.ts'
+import { type ActionKey, keysIn } from '../digest.ts'
 import { type LocalStore, mayReplicate, openEntry, storeEntry } from '../mesh/cache-entry.ts'
 import { PACK_ENTRY_MAX_BYTES, type SignedPack, verifyPackEntry } from '../pack-entry.ts'
 import {

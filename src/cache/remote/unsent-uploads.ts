@@ -2,8 +2,7 @@ import { encode } from 'cborg'
 import { added, fields, list, number, text } from '../../base/data/shape.ts'
 import { STORAGE_KEYS_MAX, UNSENT_LISTS_MAX, UNSENT_MAX_MS } from '../../base/limits/storage-limits.ts'
 import { decodeAs } from '../../protocols/cbor.ts'
-import type { ActionKey } from '../digest.ts'
-import { isActionKey } from '../digest.ts'
+import { type ActionKey, isActionKey } from '../digest.ts'
 
 /** Results that were meant for a bucket, and have not reached it. */
 export interface UnsentUploads {

@@ -1,3 +1,4 @@
+import { disposable } from '../../base/async/disposable.ts'
 import { PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
 import { bytesOf, type Content, isInStore, loaded } from '../../base/data/content.ts'
 import { messageOf } from '../../base/errors.ts'
@@ -28,16 +29,13 @@ export async function writeFiles(
     return launcher.exit(exitCode)
   }
   const writing = pendingOutputs.begin(launcher.hello.cwd, launcher.isRecording ? [] : outputs.keys())
-  try {
-    if (await write(outputs, fileOf)) return true
-    if (![...outputs].some(fileOf)) return false
-    // The cache's file may have been damaged since it was verified.
-    stored?.doubt()
-    const inMemory = ifThere(() => loaded(outputs))
-    return inMemory !== undefined && (await write(inMemory))
-  } finally {
-    writing.end()
-  }
+  using _writing = disposable(() => writing.end())
+  if (await write(outputs, fileOf)) return true
+  if (![...outputs].some(fileOf)) return false
+  // The cache's file may have been damaged since it was verified.
+  stored?.doubt()
+  const inMemory = ifThere(() => loaded(outputs))
+  return inMemory !== undefined && (await write(inMemory))
 }
 
 /** Runs a call as it is after an internal error. */

@@ -1,3 +1,4 @@
+import { disposable } from '../../base/async/disposable.ts'
 import { Slots } from '../../base/async/slots.ts'
 import type { ChildRequest, ChildResult, LauncherConnection } from '../calls/launcher-connection.ts'
 
@@ -43,9 +44,6 @@ function load({ used, waiting, total }: Slots): number {
 
 async function inSlot<T>(slots: Slots, work: () => Promise<T>, signal = new AbortController().signal): Promise<T> {
   const slot = await slots.acquire(signal)
-  try {
-    return await work()
-  } finally {
-    slot.release()
-  }
+  using _slot = disposable(() => slot.release())
+  return await work()
 }

@@ -1,3 +1,4 @@
+import { disposable } from '../../base/async/disposable.ts'
 import { closeSync, openSync, readSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { sha256 } from '../../base/data/digest.ts'
@@ -66,13 +67,10 @@ export function textAtStart(path: string, maxBytes: number): string {
 function reading<T>(path: string, work: (read: ReadRange) => T): T | undefined {
   return ifThere(() => {
     const descriptor = openSync(path, 'r')
-    try {
-      return work((start, end) => {
-        const buffer = Buffer.allocUnsafe(end - start)
-        return buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, start))
-      })
-    } finally {
-      closeSync(descriptor)
-    }
+    using _file = disposable(() => closeSync(descriptor))
+    return work((start, end) => {
+      const buffer = Buffer.allocUnsafe(end - start)
+      return buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, start))
+    })
   })
 }

@@ -1,3 +1,4 @@
+import { disposable } from '../../base/async/disposable.ts'
 import { loaded } from '../../base/data/content.ts'
 import { STDOUT_NAME } from '../../base/paths/file-name.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
@@ -39,17 +40,14 @@ export async function deliver(
   const key = job.action.identity?.key
   const isFromSave = made.place.at === 'cache' && key !== undefined && buildObserver?.hasMade?.(key)
   const place = isFromSave ? { ...made.place, onSave: true } : made.place
-  try {
-    const stderr = await shownMessages(job, result)
-    if (stderr === undefined) return { kind: 'declined', reason: 'remote-printed' }
-    const note = options.announces && place.at !== 'local' ? announcedPlace(place) : undefined
-    times.resultCpuMs = result.costMs
-    if (to.whyPrivate !== undefined) privacy.noteOutputs(job.call, loaded(result.outputs))
-    const isWritten = await job.steps.deliver(launcher, { result: { ...result, stderr }, exitCode }, note)
-    return isWritten ? { kind: 'finished', place, exitCode } : { kind: 'declined', reason: 'write-failed' }
-  } finally {
-    result.stored?.release()
-  }
+  using _stored = disposable(() => result.stored?.release())
+  const stderr = await shownMessages(job, result)
+  if (stderr === undefined) return { kind: 'declined', reason: 'remote-printed' }
+  const note = options.announces && place.at !== 'local' ? announcedPlace(place) : undefined
+  times.resultCpuMs = result.costMs
+  if (to.whyPrivate !== undefined) privacy.noteOutputs(job.call, loaded(result.outputs))
+  const isWritten = await job.steps.deliver(launcher, { result: { ...result, stderr }, exitCode }, note)
+  return isWritten ? { kind: 'finished', place, exitCode } : { kind: 'declined', reason: 'write-failed' }
 }
 
 /** A result's diagnostics as the call's reader would have got them. Undefined if only the compiler itself can print them. */

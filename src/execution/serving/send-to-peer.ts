@@ -1,3 +1,4 @@
+import { disposable } from '../../base/async/disposable.ts'
 import { DeadlineError, withDeadline } from '../../base/async/deadline.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Declined, Job, PeerFault, PeerRun, Result } from '../../contract/action.ts'
@@ -83,22 +84,19 @@ export async function awaitAnswer(
 ): Promise<Result | Declined> {
   times.at = lease.peer
   times.atSince = clock.wallTime()
-  try {
-    const outcome = await result
-    const { answer } = outcome
-    if (outcome.kind === 'declined') {
-      if (policy.priority !== 'build' && isBusy(outcome.failures?.get(lease.peer))) lease.refused?.()
-    } else if (answer !== undefined) {
-      // The peer's own figures count only as far as they fit into the time that was measured here.
-      times.remoteMs = clock.now() - since
-      times.queueMs = Math.min(answer.queuedMs, times.remoteMs)
-      times.compileMs = Math.min(answer.usage.wallMs, times.remoteMs - times.queueMs)
-      times.sandboxMs = Math.min(answer.sandboxMs, times.remoteMs - times.queueMs - times.compileMs)
-    }
-    return outcome
-  } finally {
-    lease.release()
+  using _lease = disposable(() => lease.release())
+  const outcome = await result
+  const { answer } = outcome
+  if (outcome.kind === 'declined') {
+    if (policy.priority !== 'build' && isBusy(outcome.failures?.get(lease.peer))) lease.refused?.()
+  } else if (answer !== undefined) {
+    // The peer's own figures count only as far as they fit into the time that was measured here.
+    times.remoteMs = clock.now() - since
+    times.queueMs = Math.min(answer.queuedMs, times.remoteMs)
+    times.compileMs = Math.min(answer.usage.wallMs, times.remoteMs - times.queueMs)
+    times.sandboxMs = Math.min(answer.sandboxMs, times.remoteMs - times.queueMs - times.compileMs)
   }
+  return outcome
 }
 
 /** A timeout of the policy is short, and no fault of a peer that has other work. */

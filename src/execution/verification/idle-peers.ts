@@ -1,3 +1,4 @@
+import { disposable } from '../../base/async/disposable.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { Job } from '../../contract/action.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
@@ -36,16 +37,13 @@ export async function repeatOnPeer(
   const lease = dispatcher.tryAcquire({ ...placed, kind: 'idle', remoteOnly: true, compatible: undefined }, unable)
   if (lease?.to !== 'peer') return undefined
   const begun = clock.now()
-  try {
-    const policy = { where: 'remote', priority: 'idle', timeoutMs: overdueMs(components, lease.expectedMs) } as const
-    const outcome = await sendToPeer(components, { call, action, policy, steps }, request, lease, signal)
-    const produced = outcome.kind === 'result' ? outcome.produced : undefined
-    return {
-      worker: { id: lease.peer, name: nameOf(lease.peer) },
-      result: produced?.readFrom === undefined ? undefined : produced.result,
-      cpuMs: Math.min(produced?.result.costMs ?? Number.POSITIVE_INFINITY, clock.now() - begun),
-    }
-  } finally {
-    lease.release()
+  using _lease = disposable(() => lease.release())
+  const policy = { where: 'remote', priority: 'idle', timeoutMs: overdueMs(components, lease.expectedMs) } as const
+  const outcome = await sendToPeer(components, { call, action, policy, steps }, request, lease, signal)
+  const produced = outcome.kind === 'result' ? outcome.produced : undefined
+  return {
+    worker: { id: lease.peer, name: nameOf(lease.peer) },
+    result: produced?.readFrom === undefined ? undefined : produced.result,
+    cpuMs: Math.min(produced?.result.costMs ?? Number.POSITIVE_INFINITY, clock.now() - begun),
   }
 }

@@ -1,3 +1,4 @@
+import { disposable } from '../../base/async/disposable.ts'
 import { printable } from '../../base/data/printable.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { momentOf } from '../../cache/cacheable.ts'
@@ -73,15 +74,12 @@ async function compileSilently(
   const argv = [compiler, ...formatArgs, ...(redirected?.args ?? args)]
   const slot = await slotFor(launcher, localSlots)
   const writing = pendingOutputs.begin(cwd, redirected?.paths ?? job.action.localOutputs ?? job.action.command.outputs)
-  try {
-    const init = { argv, start: launcher.run.bind(launcher), redirectedPaths: redirected?.paths, writing }
-    const { produced } = (await captureRun(components, job, init, {}, launcher.closed)) ?? {}
-    if (produced?.exitCode !== 0) return undefined
-    return { ...produced, result: learnsInputs?.storedForm(produced.result) ?? produced.result }
-  } finally {
-    writing.end()
-    slot.release()
-  }
+  using _slot = disposable(() => slot.release())
+  using _writing = disposable(() => writing.end())
+  const init = { argv, start: launcher.run.bind(launcher), redirectedPaths: redirected?.paths, writing }
+  const { produced } = (await captureRun(components, job, init, {}, launcher.closed)) ?? {}
+  if (produced?.exitCode !== 0) return undefined
+  return { ...produced, result: learnsInputs?.storedForm(produced.result) ?? produced.result }
 }
 
 async function onDifference(

@@ -1,4 +1,5 @@
 import assert from 'node:assert'
+import { disposable } from '../../base/async/disposable.ts'
 import { isDeepStrictEqual } from 'node:util'
 import { messageOf } from '../../base/errors.ts'
 import { momentOf } from '../../cache/cacheable.ts'
@@ -193,22 +194,19 @@ export class Guess {
     const { signal } = this.#cancelled
     const early = this.#early
     const { sendsSteps } = job.policy
-    try {
-      if (!sendsSteps && (await job.steps.remote?.prepare?.(lease.peer))) return 'failed'
-      const since = components.clock.now()
-      const running = sendsSteps
-        ? guessWithSteps(components, job, lease, signal)
-        : awaitAnswer(components, job, { lease, since, result: sendToPeer(components, job, search, lease, signal) })
-      const result = running.then((outcome) => this.#judge(job, outcome)).catch(() => TRY_AGAIN) // It was cancelled.
-      this.#begin(job, { result, since, isLookedUp: true, ...(!sendsSteps && { lease }) })
-      const judged = await result
-      if (judged.kind === 'declined') return judged.next === 'peer' ? 'lost' : 'failed'
-      const isStored = !early.hasDoubtfulText && (await early.store(search, judged))
-      if (isStored) this.#storedAs = judged.produced.alternative?.lookup?.key ?? job.action.identity?.key
-      return 'ready'
-    } finally {
-      lease.release()
-    }
+    using _lease = disposable(() => lease.release())
+    if (!sendsSteps && (await job.steps.remote?.prepare?.(lease.peer))) return 'failed'
+    const since = components.clock.now()
+    const running = sendsSteps
+      ? guessWithSteps(components, job, lease, signal)
+      : awaitAnswer(components, job, { lease, since, result: sendToPeer(components, job, search, lease, signal) })
+    const result = running.then((outcome) => this.#judge(job, outcome)).catch(() => TRY_AGAIN) // It was cancelled.
+    this.#begin(job, { result, since, isLookedUp: true, ...(!sendsSteps && { lease }) })
+    const judged = await result
+    if (judged.kind === 'declined') return judged.next === 'peer' ? 'lost' : 'failed'
+    const isStored = !early.hasDoubtfulText && (await early.store(search, judged))
+    if (isStored) this.#storedAs = judged.produced.alternative?.lookup?.key ?? job.action.identity?.key
+    return 'ready'
   }
 
   /** Runs the planned job on this machine. Resolves to whether it has a result, and never rejects. */

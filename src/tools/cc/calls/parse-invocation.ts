@@ -24,8 +24,7 @@ import {
   type LocalInvocation,
   local,
 } from './invocation.ts'
-import type { FileReader } from './local-files.ts'
-import { isSpecialFile, outputsCollide } from './local-files.ts'
+import { type FileReader, isSpecialFile, outputsCollide } from './local-files.ts'
 import { exportedInterface } from './module-map.ts'
 import { hasReproducibleInterfaces } from './module-options.ts'
 import { countFiles, type ProfileContext, profileInputs } from './profile-inputs.ts'

@@ -14,10 +14,8 @@ import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { driverQueries } from './driver-defaults.ts'
 import { earlyProbes } from './early-probes.ts'
 import type { ProbeListing, ProbeStatus } from './probe-listing.ts'
-import type { CompilerUse, ProbeState } from './qualifications.ts'
-import { Qualifications } from './qualifications.ts'
-import type { CompatibleClient } from './run-probe.ts'
-import { probeRunner } from './run-probe.ts'
+import { type CompilerUse, type ProbeState, Qualifications } from './qualifications.ts'
+import { type CompatibleClient, probeRunner } from './run-probe.ts'
 
 /** Sets up the probes of compatible compilers. None runs unless the setting is on or a build has opted in. */
 export function startQualification(host: ClientHost): Qualifications {

@@ -1,3 +1,4 @@
+import { disposable } from '../../../base/async/disposable.ts'
 import { OUTPUT_MAX_BYTES, PRINTED_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import type { RunPart, Split, Tool } from '../../../contract/tool.ts'
@@ -92,26 +93,23 @@ async function writeJoined(
   const slot = await slotFor(launcher, lightSlots)
   const writing = pendingOutputs.begin(hello.cwd, outputs)
   const outputsEnded = privacy.trackOutputs(call, outputs)
-  try {
-    privacy.ofJob({ call }) // Records private outputs before they exist.
-    // A compile that ran locally has written its own files.
-    const held = results.flatMap((result) => result.files)
-    const objects = held.filter(({ path }) => compiles.some(({ object }) => object === path))
-    // Each of the driver's compiles overwrites the dependency file.
-    const last = compiles.at(-1)?.dependencyFile
-    if (dependencyFile !== undefined && last !== undefined) {
-      const bytes =
-        held.find(({ path }) => path === last)?.bytes ?? files.read(inFolder(hello.cwd, last), OUTPUT_MAX_BYTES)
-      if (bytes === undefined) return false
-      await launcher.write(dependencyFile, 0o666 | KEEPS_RIGHTS, bytes)
-    }
-    for (const { path, mode, bytes } of objects) await launcher.write(path, mode, bytes)
-    launcher.commit()
-    const child = await launcher.run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
-    return child?.exitCode === 0 && child.stdout.length + child.stderr.length === 0
-  } finally {
-    outputsEnded()
-    writing.end()
-    slot.release()
+  using _slot = disposable(() => slot.release())
+  using _writing = disposable(() => writing.end())
+  using _outputs = disposable(outputsEnded)
+  privacy.ofJob({ call }) // Records private outputs before they exist.
+  // A compile that ran locally has written its own files.
+  const held = results.flatMap((result) => result.files)
+  const objects = held.filter(({ path }) => compiles.some(({ object }) => object === path))
+  // Each of the driver's compiles overwrites the dependency file.
+  const last = compiles.at(-1)?.dependencyFile
+  if (dependencyFile !== undefined && last !== undefined) {
+    const bytes =
+      held.find(({ path }) => path === last)?.bytes ?? files.read(inFolder(hello.cwd, last), OUTPUT_MAX_BYTES)
+    if (bytes === undefined) return false
+    await launcher.write(dependencyFile, 0o666 | KEEPS_RIGHTS, bytes)
   }
+  for (const { path, mode, bytes } of objects) await launcher.write(path, mode, bytes)
+  launcher.commit()
+  const child = await launcher.run({ argv, stdout: 'send', stderr: 'send', maxBytes: PRINTED_MAX_BYTES })
+  return child?.exitCode === 0 && child.stdout.length + child.stderr.length === 0
 }

@@ -1,3 +1,4 @@
+import { disposable } from '../../../base/async/disposable.ts'
 import { LAUNCHER_FILES_MAX } from '../../../base/limits/limits.ts'
 import type { RunPart, Split } from '../../../contract/tool.ts'
 import { BufferedLauncher, type BufferedResult, replay } from '../../../execution/calls/buffered-launcher.ts'
@@ -41,14 +42,11 @@ export function withTemporaries(
 ): Split['serve'] {
   return async (whole, run) => {
     const claim = pendingOutputs.begin(whole.launcher.hello.cwd, [prefix])
-    try {
-      // A parallel build may run one recipe twice at once, and each call would remove the other's objects.
-      if (claim.unlessShared(() => true) === undefined) return false
-      for (const path of paths) whole.launcher.temporary(path)
-      return await serve(whole, run)
-    } finally {
-      claim.end()
-    }
+    using _claim = disposable(() => claim.end())
+    // A parallel build may run one recipe twice at once, and each call would remove the other's objects.
+    if (claim.unlessShared(() => true) === undefined) return false
+    for (const path of paths) whole.launcher.temporary(path)
+    return await serve(whole, run)
   }
 }
 

@@ -1,3 +1,4 @@
+import { disposable } from '../../../base/async/disposable.ts'
 import type { Plan, Produced } from '../../../contract/action.ts'
 import { type LauncherConnection, printAll } from '../../../execution/calls/launcher-connection.ts'
 import { slotFor } from '../../../execution/calls/suspension.ts'
@@ -7,8 +8,7 @@ import { isClangInterface } from '../../../toolchain/formats/outputs.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import type { CcComponents } from '../components.ts'
-import type { Overwriting } from '../families/families.ts'
-import { FAMILIES } from '../families/families.ts'
+import { type Overwriting, FAMILIES } from '../families/families.ts'
 
 type Delivered = Pick<Produced, 'result' | 'exitCode'>
 
@@ -44,17 +44,14 @@ export async function linkObject(
   printAll(launcher, result) // The compiler's diagnostics come before the linker's.
   const slot = await slotFor(launcher, localSlots)
   const writing = pendingOutputs.begin(launcher.hello.cwd, [invocation.output])
-  try {
-    const argv = [launcher.hello.compiler, ...linkCommand(invocation, path)]
-    const child = await launcher.run({ argv, stdout: 'inherit', stderr: 'inherit', maxBytes: 0 })
-    if (child === undefined) return false
-    if (note !== undefined) launcher.print('stderr', note)
-    await launcher.exit(child.exitCode ?? 128 + (child.signal ?? 0))
-    return true
-  } finally {
-    writing.end()
-    slot.release()
-  }
+  using _slot = disposable(() => slot.release())
+  using _writing = disposable(() => writing.end())
+  const argv = [launcher.hello.compiler, ...linkCommand(invocation, path)]
+  const child = await launcher.run({ argv, stdout: 'inherit', stderr: 'inherit', maxBytes: 0 })
+  if (child === undefined) return false
+  if (note !== undefined) launcher.print('stderr', note)
+  await launcher.exit(child.exitCode ?? 128 + (child.signal ?? 0))
+  return true
 }
 
 /** For a call that both compiles and links: the arguments that link `object` in place of the source. */

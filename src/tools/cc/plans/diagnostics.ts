@@ -1,3 +1,4 @@
+import { disposable } from '../../../base/async/disposable.ts'
 import { plainDiagnostics } from '../../../action/plain-diagnostics.ts'
 import type { DiagnosticsReader } from '../../../contract/action.ts'
 import type { Call } from '../../../execution/calls/call.ts'
@@ -84,13 +85,10 @@ function askLocally({ lightSlots }: CcComponents, { launcher }: Call, answerOn: 
   return async (args, env) => {
     if (launcher === undefined) return undefined
     const slot = await slotFor(launcher, lightSlots)
-    try {
-      const argv = [launcher.hello.compiler, ...args]
-      const child = await launcher.run({ argv, env, ...streams, maxBytes: ANSWER_MAX_BYTES })
-      return child?.exitCode === 0 ? Buffer.from(child[answerOn]).toString() : undefined
-    } finally {
-      slot.release()
-    }
+    using _slot = disposable(() => slot.release())
+    const argv = [launcher.hello.compiler, ...args]
+    const child = await launcher.run({ argv, env, ...streams, maxBytes: ANSWER_MAX_BYTES })
+    return child?.exitCode === 0 ? Buffer.from(child[answerOn]).toString() : undefined
   }
 }
 

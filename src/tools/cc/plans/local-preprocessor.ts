@@ -1,3 +1,4 @@
+import { disposable } from '../../../base/async/disposable.ts'
 import { mkdtempDisposable, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { preprocessedFiles } from '../../../action/line-markers.ts'
@@ -154,10 +155,7 @@ export async function runCompiler(
   if (signal === undefined) return undefined
   const argv = [hello.calledAs ?? hello.compiler, ...args]
   const slot = await slotFor(launcher ?? { closed: signal }, lightSlots)
-  try {
-    return await (launcher?.run({ argv, stdout: 'send', stderr: 'send', maxBytes }) ??
-      (guess?.run ?? runInNode)(argv, { cwd: hello.cwd, env: hello.env, maxBytes }, signal))
-  } finally {
-    slot.release()
-  }
+  using _slot = disposable(() => slot.release())
+  return await (launcher?.run({ argv, stdout: 'send', stderr: 'send', maxBytes }) ??
+    (guess?.run ?? runInNode)(argv, { cwd: hello.cwd, env: hello.env, maxBytes }, signal))
 }

@@ -1,3 +1,4 @@
+import { disposable } from '../../../base/async/disposable.ts'
 import { encode } from 'cborg'
 import { Tree } from '../../../action/tree.ts'
 import { digestFiles } from '../../../action/tree-files.ts'
@@ -193,12 +194,9 @@ class CompileSecondKeys implements SecondKeys {
     const mustMiss = () => this.#attempts.effects.differsFromAll(this.#compile, earlier)
     if (yield* mustMiss()) return
     const turn = await slotFor(launcher ?? { closed }, this.#attempts.turns)
-    try {
-      // The calls before it may have shown more.
-      if (!(yield* mustMiss()) && isWorthIt()) await this.#preprocess(earlier)
-    } finally {
-      turn.release()
-    }
+    using _turn = disposable(() => turn.release())
+    // The calls before it may have shown more.
+    if (!(yield* mustMiss()) && isWorthIt()) await this.#preprocess(earlier)
   }
 
   async #preprocess(earlier: readonly EarlierCompile[]): Promise<void> {
