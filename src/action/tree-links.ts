@@ -1,7 +1,5 @@
 import { posix } from 'node:path'
-
-/** The most symlinks followed for one path, as on Linux. */
-const LINKS_MAX = 40
+import { LINKS_MAX } from '../base/limits/limits.ts'
 
 /**
  * Resolves an absolute path through a tree's symlinks, given as a map from path to target. Other components are assumed

@@ -1,6 +1,6 @@
-import { disposable } from '../base/async/disposable.ts'
 import { chmod, rm } from 'node:fs/promises'
 import { createServer, type Server, type Socket } from 'node:net'
+import { disposable } from '../base/async/disposable.ts'
 import { repeat } from '../base/async/repeat.ts'
 import { untilAborted } from '../base/async/until-aborted.ts'
 import type { Clock } from '../base/clock.ts'
@@ -196,7 +196,7 @@ async function listenIn(folder: string, accept: (socket: Socket) => void): Promi
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
     const umask = process.umask(0o077) // Nobody else may connect before the chmod.
-    using _process = disposable(() => process.umask(umask))
+    using _umask = disposable(() => process.umask(umask))
     nearAgent(folder, (path) => server.listen({ path, backlog: LAUNCHERS_MAX }, () => resolve()))
   })
   if (!isPipe) await chmod(address, 0o600) // Any client of this socket can have files written as this user.

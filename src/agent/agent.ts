@@ -1,7 +1,7 @@
 import assert from 'node:assert'
-import { disposable } from '../base/async/disposable.ts'
 import type { TreeFile } from '../action/input-tree.ts'
 import type { LocalReason } from '../action/local-reason.ts'
+import { disposable } from '../base/async/disposable.ts'
 import { untilAborted } from '../base/async/until-aborted.ts'
 import type { StatTrust } from '../base/files/stat-trust.ts'
 import { momentOf } from '../cache/cacheable.ts'

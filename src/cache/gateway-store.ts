@@ -30,43 +30,39 @@ export interface LocalEntriesComponents extends LocalStore {
 }
 
 /** Gateway entries in the local store. */
-export class LocalEntries implements GatewayStore {
-  readonly #components: LocalEntriesComponents
-  /** The size of the whole cache. A larger value would be evicted as soon as it was stored. */
-  readonly #maxBytes: number
+export function localEntries(
+  components: LocalEntriesComponents,
+  { maxBytes }: { readonly maxBytes: number },
+): GatewayStore {
+  const { results, blobs, clock, producer, signatures } = components
 
-  constructor(components: LocalEntriesComponents, { maxBytes }: { readonly maxBytes: number }) {
-    this.#components = components
-    this.#maxBytes = maxBytes
-  }
-
-  async find(name: EntryName): Promise<FoundEntry | undefined> {
-    const { results, blobs } = this.#components
+  async function find(name: EntryName): Promise<FoundEntry | undefined> {
     const result = results.find(entryKey(name.path))
     const value = result && valueIn(name, result)
     if (result === undefined || value === undefined) return undefined
     return { bytes: value.bytes, createdAt: result.createdAt, read: () => blobs.read(value.digest) }
   }
 
-  async store(name: EntryName, content: EntryContent): Promise<boolean> {
-    if (content.bytes.length > this.#maxBytes) return false
-    const existing = this.#components.results.find(entryKey(name.path))
+  async function store(name: EntryName, content: EntryContent): Promise<boolean> {
+    if (content.bytes.length > maxBytes) return false // The size of the whole cache: it would be evicted at once.
+    const existing = results.find(entryKey(name.path))
     if (existing !== undefined && valueIn(name, existing)?.digest === content.digest) return true
-    return this.#store(name, content, existing)
+    return replace(name, content, existing)
   }
 
-  async remove(name: EntryName): Promise<boolean> {
-    const existing = this.#components.results.find(entryKey(name.path))
+  async function remove(name: EntryName): Promise<boolean> {
+    const existing = results.find(entryKey(name.path))
     if (existing === undefined || valueIn(name, existing) === undefined) return false
-    return this.#store(name, 'removed', existing)
+    return replace(name, 'removed', existing)
   }
 
-  async #store({ path }: EntryName, value: EntryContent | 'removed', existing: ActionResult | undefined) {
-    const { clock, producer, signatures } = this.#components
+  async function replace({ path }: EntryName, value: EntryContent | 'removed', existing: ActionResult | undefined) {
     // Later than the replaced entry, even if that came from a clock that is ahead.
     const createdAt = Math.max(Math.round(clock.wallTime()), (existing?.createdAt ?? 0) + 1)
     const result = await signedResult(signatures, entryKey(path), entryResult(path, value, { producer, createdAt }))
     const { bytes } = value === 'removed' ? NOTHING : value
-    return storeEntry(this.#components, entryKey(path), { result, contents: [bytes] })
+    return storeEntry(components, entryKey(path), { result, contents: [bytes] })
   }
+
+  return { find, store, remove }
 }

@@ -3,7 +3,7 @@ import { systemMarkerFiles, withAncestors } from '../execution/privacy/marker.ts
 import { MarkerSearch } from '../execution/privacy/marker-search.ts'
 import { temporarySigner } from '../node/libp2p/peer-signatures.ts'
 import { Packs } from '../repeats/packs/packs.ts'
-import { ShippedPacks } from '../repeats/packs/shipped-packs.ts'
+import { shippedPacks } from '../repeats/packs/shipped-packs.ts'
 import type { StoppedCache } from './cache-access.ts'
 import type { Context } from './command.ts'
 
@@ -19,7 +19,7 @@ export function stoppedPacks(
   const isMarkedFolder = (folder: string) =>
     markers.findsIn(withAncestors([folder, systemMarkerFiles.realPath(folder)]))
   return {
-    shipped: new ShippedPacks({ packs, records, rules, isMarkedFolder }),
+    shipped: shippedPacks({ packs, records, rules, isMarkedFolder }),
     flush: () => packs.flush(),
     async signer() {
       const { id, signatures } = await temporarySigner()

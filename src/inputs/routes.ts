@@ -1,9 +1,7 @@
+import { LINKS_MAX } from '../base/limits/limits.ts'
 import { absolutePath, folderOf } from '../base/paths/file-name.ts'
 import type { FileEntry, FileRoute, Folder, FolderRoute } from './entries.ts'
 import type { PathTable } from './path-table.ts'
-
-/** The number of symlinks that Linux follows. The kernel reports loops first, but links can change while we resolve. */
-const LINKS_MAX = 40
 
 const PLAIN = {
   climbs: false,

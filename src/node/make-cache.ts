@@ -11,15 +11,15 @@ import { type StateFileName, stateFile } from '../base/state/state-files.ts'
 import { type Cache, createCache } from '../cache/cache.ts'
 import { CompileCache } from '../cache/compile-cache.ts'
 import type { ActionKey } from '../cache/digest.ts'
-import { LocalEntries } from '../cache/gateway-store.ts'
+import { localEntries } from '../cache/gateway-store.ts'
 import { RECENT_MANIFESTS_FILE, RecentManifests } from '../cache/manifests.ts'
 import type { LocalStore } from '../cache/mesh/cache-entry.ts'
 import { Claims } from '../cache/mesh/claims.ts'
 import { MeshCache } from '../cache/mesh/mesh-cache.ts'
 import { MeshEntries } from '../cache/mesh/mesh-entries.ts'
-import { MeshPacks } from '../cache/mesh/mesh-packs.ts'
+import { packsInMesh } from '../cache/mesh/mesh-packs.ts'
 import { serveCache } from '../cache/mesh/replica.ts'
-import { ResultBatches } from '../cache/mesh/result-batches.ts'
+import { resultBatches } from '../cache/mesh/result-batches.ts'
 import { SentOutputs } from '../cache/mesh/sent-outputs.ts'
 import { type ArchivedPacks, encodePackEntry, type PackSigner } from '../cache/pack-entry.ts'
 import { parseBucketUrl } from '../cache/remote/bucket.ts'
@@ -102,8 +102,8 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   const packs: SharedPacks = { signer }
   const own = (name: Sha256Hex) => packs.ofAgent?.forPeer(name)
   const exchanged = { clock, log, mesh, sessions, meshKey, members, signatures, rules }
-  const meshPacks = new MeshPacks({ ...exchanged, producer, records: cache.records, own })
-  const batches = new ResultBatches({ ...exchanged, store: cache, isMarked })
+  const meshPacks = packsInMesh({ ...exchanged, producer, records: cache.records, own })
+  const batches = resultBatches({ ...exchanged, store: cache, isMarked })
   const parts = { clock, log, self, members, localStore: outbound, claims, signatures, rules }
   const collectGarbage = bufferCollector(ownBuffers)
   const memory = new ResultMemory({ clock, collectGarbage }, { memoryBytes: memoryBytes() })
@@ -134,7 +134,7 @@ export function shareCache(basics: NodeBasics, components: SharedCacheComponents
   stops.add(() => meshCache.stop())
   basics.flushes.add(() => compiles.flush().then(() => meshCache.flush()))
 
-  const local = new LocalEntries({ clock, ...cache, signatures, producer: self }, { maxBytes: settings.cacheSize })
+  const local = localEntries({ clock, ...cache, signatures, producer: self }, { maxBytes: settings.cacheSize })
   const entries = new MeshEntries({ localStore: cache, local, mesh: meshCache })
   const recentManifests = new RecentManifests({ clock, log, file: fileNamed(RECENT_MANIFESTS_FILE) })
   stops.add(() => recentManifests.flush())

@@ -11,7 +11,7 @@ import { SETTINGS_STATE } from '../repeats/local-answer.ts'
 import { ImportedParts } from '../repeats/packs/imported-parts.ts'
 import { PackExchange } from '../repeats/packs/pack-exchange.ts'
 import { Packs } from '../repeats/packs/packs.ts'
-import { ShippedPacks } from '../repeats/packs/shipped-packs.ts'
+import { shippedPacks } from '../repeats/packs/shipped-packs.ts'
 import {
   leaveState,
   type PublishedStateInit,
@@ -49,7 +49,7 @@ export function makeRepeats(basics: NodeBasics, parts: RepeatsParts, shared: Sha
   const { rules } = shared.localStore
   const packs = new Packs({ clock, records })
   const isMarkedFolder = (folder: string) => parts.privacy.marksFolders([folder])
-  const shipped = new ShippedPacks({ packs, records, rules, isMarkedFolder })
+  const shipped = shippedPacks({ packs, records, rules, isMarkedFolder })
   const isMarked = (key: string, unmarked: Set<string>) => shared.resultFolders.isMarked(key, unmarked)
   const { meshPacks, quiet } = shared
   const exchange = new PackExchange({ clock, quiet, shipped, records, rules, isMarked, meshPacks })

@@ -10,7 +10,7 @@ import type { DistrustedPeers } from '../scheduler/peers/distrusted-peers.ts'
 import type { PeerTable } from '../scheduler/peers/peer-table.ts'
 import { OwnInventories } from '../shipping/own-inventories.ts'
 import { ShippedToolchains } from '../shipping/shipped-toolchains.ts'
-import { ToolchainFetcher } from '../shipping/toolchain-fetcher.ts'
+import { toolchainFetcher } from '../shipping/toolchain-fetcher.ts'
 import { toolchainGaps } from '../shipping/toolchain-gaps.ts'
 import { ToolchainServer } from '../shipping/toolchain-server.ts'
 import { ToolchainsInUse } from '../shipping/toolchains-in-use.ts'
@@ -102,7 +102,7 @@ function makeShipped(basics: NodeBasics, parts: ShippingParts): ShippedToolchain
     clock,
     log,
     store,
-    fetcher: new ToolchainFetcher({ clock, random, mesh, peers: trustedPeers(parts), store }),
+    fetcher: toolchainFetcher({ clock, random, mesh, peers: trustedPeers(parts), store }),
     peers,
     distrusted,
     machine: { arch: arch(), os: platform() },

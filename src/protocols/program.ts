@@ -59,6 +59,6 @@ const frames = frameCodec(ProgramCodecError, CODES, COMPILE_HEADER_MAX_BYTES)
 
 export const [encodeProgramRequest, decodeProgramRequest] = frames.of(PROGRAM_REQUEST, 'request')
 
-function totalBytes(files: readonly Decoded<typeof FILE>[]): number {
+export function totalBytes(files: readonly Decoded<typeof FILE>[]): number {
   return files.reduce((sum, { bytes }) => sum + bytes, 0)
 }

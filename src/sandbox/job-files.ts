@@ -1,4 +1,3 @@
-import { disposable } from '../base/async/disposable.ts'
 import {
   chmodSync,
   closeSync,
@@ -17,6 +16,7 @@ import { writeFile } from 'node:fs/promises'
 import { basename, dirname, posix } from 'node:path'
 import { promisify } from 'node:util'
 import { RunnerError, type RunRequest } from '../action/runner.ts'
+import { disposable } from '../base/async/disposable.ts'
 import { pause } from '../base/async/repeat.ts'
 import type { Clock } from '../base/clock.ts'
 import { ifThere } from '../base/files/if-there.ts'
@@ -93,8 +93,7 @@ async function readRegular(root: string, path: string, maxBytes: number): Promis
   using _file = disposable(() => closeSync(file))
   const found = fstatSync(file)
   if (!found.isFile()) return undefined
-  if (found.size > maxBytes)
-    throw new RunnerError({ code: 'RUNNER_TOO_LARGE', what: 'output' }, `${path} is too large`)
+  if (found.size > maxBytes) throw new RunnerError({ code: 'RUNNER_TOO_LARGE', what: 'output' }, `${path} is too large`)
   return await readWhole(file, found.size)
 }
 

@@ -1,4 +1,3 @@
-import { disposable } from '../base/async/disposable.ts'
 import { existsSync, realpathSync, rmSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import {
@@ -18,6 +17,7 @@ import {
   type ShownFolders,
   toolchainFolder,
 } from '../action/shown-paths.ts'
+import { disposable } from '../base/async/disposable.ts'
 import type { Clock } from '../base/clock.ts'
 import { asBuffer } from '../base/data/bytes.ts'
 import { makeFolder } from '../base/files/make-folder.ts'

@@ -1,5 +1,5 @@
-import { disposable } from '../base/async/disposable.ts'
 import { withDeadline } from '../base/async/deadline.ts'
+import { disposable } from '../base/async/disposable.ts'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import { TOOLCHAIN_SLOW_QUERY_MS } from '../base/limits/limits.ts'
@@ -41,17 +41,17 @@ const OTHER_SOURCES_MAX = 2
 const SYSTEM_FOLDERS = /^\/(?:usr|lib(?:32|64)?|bin)\//
 
 /** Fetches inventories from clients, and toolchain files from any node that has them. Spec: docs/protocols/toolchain.md */
-export class ToolchainFetcher {
-  readonly #components: ToolchainFetcherComponents
-
-  constructor(components: ToolchainFetcherComponents) {
-    this.#components = components
-  }
+export function toolchainFetcher(components: ToolchainFetcherComponents) {
+  const { store, peers, random, clock, mesh } = components
 
   /** Rejects if the client does not send it. */
-  inventory(client: PeerId, { id, driver }: ToolchainReference, signal: AbortSignal): Promise<ToolchainInventory> {
-    return this.#exchange(client, { ask: 'inventory', id, driver }, signal, async (session) => {
-      const frame = await withDeadline(this.#components.clock, TOOLCHAIN_SLOW_QUERY_MS, signal, (deadline) =>
+  function fetchInventory(
+    client: PeerId,
+    { id, driver }: ToolchainReference,
+    signal: AbortSignal,
+  ): Promise<ToolchainInventory> {
+    return exchange(client, { ask: 'inventory', id, driver }, signal, async (session) => {
+      const frame = await withDeadline(clock, TOOLCHAIN_SLOW_QUERY_MS, signal, (deadline) =>
         session.read(TOOLCHAIN_MESSAGE_MAX_BYTES, deadline),
       )
       const inventory = frame && decodeInventory(frame)
@@ -61,23 +61,22 @@ export class ToolchainFetcher {
   }
 
   /** Fetches the files that the store lacks. Rejects if one cannot be had; what has arrived is kept. */
-  async files(inventory: ToolchainInventory, client: PeerId, signal: AbortSignal): Promise<void> {
-    const { store } = this.#components
+  async function fetchFiles(inventory: ToolchainInventory, client: PeerId, signal: AbortSignal): Promise<void> {
     for (const file of distinctFiles(inventory)) {
       signal.throwIfAborted()
       if (store.has(file)) continue
       const isAdopted = SYSTEM_FOLDERS.test(file.path) && (await store.adopt(file, file.path))
-      if (!isAdopted) await this.#file(inventory.id, file, client, signal)
+      if (!isAdopted) await fetchFile(inventory.id, file, client, signal)
     }
   }
 
-  async #file(id: ToolchainId, file: ToolchainFile, client: PeerId, signal: AbortSignal): Promise<void> {
+  async function fetchFile(id: ToolchainId, file: ToolchainFile, client: PeerId, signal: AbortSignal): Promise<void> {
     let why = ''
     // The client is asked twice, because its first answer may have continued another node's damaged beginning.
-    for (const source of [...this.#otherSources(id, client), client, client]) {
+    for (const source of [...otherSources(id, client), client, client]) {
       try {
-        await this.#receive(source, id, file, signal)
-        if (await this.#components.store.finish(file)) return
+        await receiveFile(source, id, file, signal)
+        if (await store.finish(file)) return
         why = 'it arrived damaged'
       } catch (error) {
         signal.throwIfAborted()
@@ -88,8 +87,7 @@ export class ToolchainFetcher {
     throw new Error(`${file.path} could not be fetched: ${why}`)
   }
 
-  #otherSources(id: ToolchainId, client: PeerId): readonly PeerId[] {
-    const { peers, random } = this.#components
+  function otherSources(id: ToolchainId, client: PeerId): readonly PeerId[] {
     const holds = ({ id: peer, announcement: { fetchesToolchains, toolchains } }: KnownPeer) =>
       peer !== client && fetchesToolchains && toolchains.some((each) => each.id === id)
     const shuffled = peers
@@ -100,11 +98,10 @@ export class ToolchainFetcher {
     return shuffled.slice(0, OTHER_SOURCES_MAX).map(({ peer }) => peer)
   }
 
-  async #receive(source: PeerId, id: ToolchainId, file: ToolchainFile, signal: AbortSignal): Promise<void> {
-    const { clock, store } = this.#components
+  async function receiveFile(source: PeerId, id: ToolchainId, file: ToolchainFile, signal: AbortSignal): Promise<void> {
     const start = store.receivedBytes(file)
     if (start >= file.bytes) return
-    await this.#exchange(source, { ask: 'file', id, digest: file.digest, offset: start }, signal, async (session) => {
+    await exchange(source, { ask: 'file', id, digest: file.digest, offset: start }, signal, async (session) => {
       for (let offset = start; offset < file.bytes; offset += TOOLCHAIN_CHUNK_BYTES) {
         const bytes = Math.min(TOOLCHAIN_CHUNK_BYTES, file.bytes - offset)
         const frame = await withDeadline(clock, TRANSFER_SILENCE_MS, signal, (deadline) =>
@@ -116,13 +113,12 @@ export class ToolchainFetcher {
     })
   }
 
-  async #exchange<T>(
+  async function exchange<T>(
     peer: PeerId,
     request: ToolchainRequest,
     signal: AbortSignal,
     receive: (session: MeshSession) => Promise<T>,
   ): Promise<T> {
-    const { clock, mesh } = this.#components
     const session = await withDeadline(clock, TRANSFER_SILENCE_MS, signal, (deadline) =>
       mesh.open(peer, TOOLCHAIN_PROTOCOL, deadline),
     )
@@ -132,6 +128,10 @@ export class ToolchainFetcher {
     )
     return await receive(session)
   }
+
+  return { inventory: fetchInventory, files: fetchFiles }
 }
+
+export type ToolchainFetcher = ReturnType<typeof toolchainFetcher>
 
 const OVER = new Error('the exchange is over')

@@ -1,5 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path'
 import { isOurWrapper } from '../base/launcher/wrapper-record.ts'
+import { LINKS_MAX } from '../base/limits/limits.ts'
 import { isNormalPath } from '../base/paths/normal-path.ts'
 import { unnoted } from '../inputs/dependencies.ts'
 import { disk } from '../inputs/reads.ts'
@@ -61,9 +62,6 @@ export function findInPath(name: string, pathFolders: readonly string[]): string
  * Wrappers, by the name of the symlink's target. Copies of our launcher have other names and are recognized by content.
  */
 const WRAPPERS: ReadonlySet<string> = new Set([...COMPILER_WRAPPERS, 'launcher', 'hgbuild'])
-
-/** Guards against symlink loops. Linux has the same limit. */
-const LINKS_MAX = 40
 
 /**
  * Follows a chain of symlinks and returns its last path, with the directory resolved. Stops early at a name that

@@ -1,13 +1,11 @@
 import { fstatSync, lstatSync, readlinkSync, readSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { ifThere, withFile } from '../files/if-there.ts'
-import { WRAPPER_RECORD_MAX_BYTES } from '../limits/limits.ts'
+import { LINKS_MAX, WRAPPER_RECORD_MAX_BYTES } from '../limits/limits.ts'
 import { WRAPPER_MARK } from './launcher-constants.ts'
 
 const MARK = Buffer.from(WRAPPER_MARK, 'latin1')
 const LENGTH_BYTES = 4
-/** Stops symlink loops, at the same depth as Linux. */
-const LINKS_MAX = 40
 
 /** The trailer appended to a compiler wrapper, so that even a copy of it can find the compilers that it wraps. */
 export function wrapperRecord(compilers: readonly string[]): Uint8Array {

@@ -111,6 +111,8 @@ export const PROGRAM_FILES_MAX = 20_000
 export const ENVIRONMENT_MAX = 32
 /** One path or file name. Linux PATH_MAX. */
 export const PATH_MAX_BYTES = 4096
+/** The most symlinks followed for one path, as on Linux. It stops loops, also those that arise while a path is resolved. */
+export const LINKS_MAX = 40
 
 // --- worker
 

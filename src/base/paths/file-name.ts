@@ -79,3 +79,8 @@ export function folderOf(path: string): string {
   const slash = path.lastIndexOf('/')
   return slash <= 0 ? '/' : path.slice(0, slash)
 }
+
+/** Whether LD_PRELOAD can name this path. It splits at spaces and colons, and expands `$`. */
+export function isPreloadable(path: string): boolean {
+  return !/[\s:$]/.test(path)
+}

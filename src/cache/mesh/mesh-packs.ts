@@ -35,29 +35,28 @@ const HELD_MAX = 3
 const STRAGGLERS_MS = 20
 
 /** Exchanges packs with peers. Spec: docs/protocols/cache.md */
-export class MeshPacks {
-  readonly #components: MeshPacksComponents
-
-  constructor(components: MeshPacksComponents) {
-    this.#components = components
-    serveMembers(components, { protocol: PACK_PROTOCOL, requestMaxBytes: SHA256_BYTES }, this.#serve.bind(this))
-  }
+export function packsInMesh(components: MeshPacksComponents) {
+  const { clock, mesh, members, own, meshKey } = components
+  serveMembers(components, { protocol: PACK_PROTOCOL, requestMaxBytes: SHA256_BYTES }, serve)
 
   /** Asks the pack's replicas, and a node that may have built its directory. Never rejects. */
-  async fetch(name: Sha256Hex, likely: string | undefined, signal: AbortSignal): Promise<readonly SignedPack[]> {
-    const { clock, mesh, members } = this.#components
+  async function fetch(
+    name: Sha256Hex,
+    likely: string | undefined,
+    signal: AbortSignal,
+  ): Promise<readonly SignedPack[]> {
     const all = members()
     const builders = all.flatMap(({ id }) => (id === likely ? id : []))
     const asked = new Set([...replicas(name, all, CACHE_REPLICAS + 1), ...builders])
     const bySigner = new Map<string, SignedPack>()
     const firstFound = Promise.withResolvers<void>()
     const ask = async (peer: PeerId) => {
-      for (const entry of peer === mesh.self ? this.#held(name) : await this.#request(peer, name, [], signal)) {
+      for (const entry of peer === mesh.self ? held(name) : await exchangeWith(peer, name, [], signal)) {
         const decoded = decodePortableEntry(entry)
         const signer = decoded?.result.producer ?? mesh.self
         // The signer itself has the latest one.
         if (signer === mesh.self || (bySigner.has(signer) && signer !== peer)) continue
-        const pack = await verifyPackEntry(this.#components, name, decoded)
+        const pack = await verifyPackEntry(components, name, decoded)
         if (pack !== undefined && (!bySigner.has(signer) || signer === peer)) bySigner.set(signer, pack)
       }
       if (bySigner.size > 0) firstFound.resolve()
@@ -69,53 +68,55 @@ export class MeshPacks {
   }
 
   /** Sends this node's own pack to its replicas, so that it outlasts this machine's presence. Never rejects. */
-  async share(name: Sha256Hex, signal: AbortSignal): Promise<void> {
-    const { mesh, members } = this.#components
+  async function share(name: Sha256Hex, signal: AbortSignal): Promise<void> {
     const others = replicas(name, members(), CACHE_REPLICAS + 1).filter((peer) => peer !== mesh.self)
-    const entries = others.length === 0 || signal.aborted ? [] : await this.#ownEntries(name)
+    const entries = others.length === 0 || signal.aborted ? [] : await ownEntries(name)
     if (entries.length > 0)
-      await Promise.all(others.slice(0, CACHE_REPLICAS).map((peer) => this.#request(peer, name, entries, signal)))
+      await Promise.all(others.slice(0, CACHE_REPLICAS).map((peer) => exchangeWith(peer, name, entries, signal)))
   }
 
-  async #ownEntries(name: Sha256Hex): Promise<readonly Uint8Array[]> {
-    const { own, meshKey } = this.#components
+  async function ownEntries(name: Sha256Hex): Promise<readonly Uint8Array[]> {
     const bytes = own(name)
-    const entry = bytes && (await encodePackEntry(this.#components, meshKey, [name, bytes]))
+    const entry = bytes && (await encodePackEntry(components, meshKey, [name, bytes]))
     return entry === undefined ? [] : [entry]
   }
 
-  #held(name: Sha256Hex): readonly Uint8Array[] {
-    return entriesIn(this.#components.records.read(heldName(name)) ?? new Uint8Array(), HELD_MAX)
+  function held(name: Sha256Hex): readonly Uint8Array[] {
+    return entriesIn(components.records.read(heldName(name)) ?? new Uint8Array(), HELD_MAX)
   }
 
-  #request(peer: PeerId, name: Sha256Hex, entries: readonly Uint8Array[], stopping: AbortSignal) {
+  function exchangeWith(peer: PeerId, name: Sha256Hex, entries: readonly Uint8Array[], stopping: AbortSignal) {
     const exchange = async (session: MeshSession, signal: AbortSignal) => {
       await session.write(Buffer.from(name, 'hex'), signal)
       await sendList(session, entries, signal)
       return receiveList(session, HELD_MAX + 1, signal)
     }
     const request = { peer, protocol: PACK_PROTOCOL, failure: 'packs were not exchanged' }
-    return requestList(this.#components, request, exchange, stopping)
+    return requestList(components, request, exchange, stopping)
   }
 
-  async #serve(session: MeshSession, request: Uint8Array): Promise<void> {
+  async function serve(session: MeshSession, request: Uint8Array): Promise<void> {
     const name = request.toHex()
     if (!isSha256(name) || !isPackName(name)) throw new Error('the peer named no pack')
-    await withDeadline(this.#components.clock, EXCHANGE_MAX_MS, session.closed, async (signal) => {
+    await withDeadline(clock, EXCHANGE_MAX_MS, session.closed, async (signal) => {
       const [offered] = await receiveList(session, 1, signal)
-      if (offered !== undefined) await this.#hold(name, offered, session.peer)
-      await sendList(session, offered ? [] : [...(await this.#ownEntries(name)), ...this.#held(name)], signal)
+      if (offered !== undefined) await hold(name, offered, session.peer)
+      await sendList(session, offered ? [] : [...(await ownEntries(name)), ...held(name)], signal)
     })
   }
 
   /** Whoever fetches the entry verifies it. */
-  async #hold(name: Sha256Hex, entry: Uint8Array, from: PeerId): Promise<void> {
+  async function hold(name: Sha256Hex, entry: Uint8Array, from: PeerId): Promise<void> {
     const signerOf = (bytes: Uint8Array) => decodePortableEntry(bytes)?.result.producer
     if (signerOf(entry) !== from) throw new Error('the peer sent the pack of another node')
-    const others = this.#held(name).filter((each) => signerOf(each) !== from)
-    await this.#components.records.replace(heldName(name), listOf([entry, ...others].slice(0, HELD_MAX)))
+    const others = held(name).filter((each) => signerOf(each) !== from)
+    await components.records.replace(heldName(name), listOf([entry, ...others].slice(0, HELD_MAX)))
   }
+
+  return { fetch, share }
 }
+
+export type MeshPacks = ReturnType<typeof packsInMesh>
 
 function heldName(name: Sha256Hex): Sha256Hex {
   return sha256(`${name} held`)

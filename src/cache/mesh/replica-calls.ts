@@ -7,7 +7,8 @@ import {
   CACHE_TRANSFER_MS,
   CACHE_WAIT_MS,
 } from '../../base/limits/cache-limits.ts'
-import { type CacheReply, type CacheRequest, decodeCacheReply, encodeCacheRequest, encodeOutputsHeader } from '../../protocols/cache.ts'
+import type { CacheReply, CacheRequest } from '../../protocols/cache.ts'
+import { decodeCacheReply, encodeCacheRequest, encodeOutputsHeader } from '../../protocols/cache.ts'
 import type { MeshSession } from '../../protocols/mesh.ts'
 import { sendBytes } from '../../protocols/transfer.ts'
 import { type ActionResult, decodeActionResult, encodeActionResult } from '../action-result.ts'

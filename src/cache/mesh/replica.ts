@@ -36,45 +36,35 @@ export interface CacheReplicaComponents
 
 /** Serves peers' lookups and stores over CACHE_PROTOCOL. Spec: docs/protocols/cache.md */
 export function serveCache(components: CacheReplicaComponents): void {
-  const replica = new CacheReplica(components)
-  components.mesh.handle(CACHE_PROTOCOL, (session) => replica.serve(session))
-  components.mesh.subscribe({ disconnected: (peer) => replica.drop(peer) })
-}
+  const { clock, claims, members, localStore, relay, mesh, signatures, rules } = components
+  const quotas = new PeerQuotas(components)
+  mesh.handle(CACHE_PROTOCOL, serve)
+  mesh.subscribe({
+    disconnected(peer) {
+      claims.drop(peer)
+      quotas.drop(peer)
+    },
+  })
 
-class CacheReplica {
-  readonly #components: CacheReplicaComponents
-  readonly #quotas: PeerQuotas
-
-  constructor(components: CacheReplicaComponents) {
-    this.#components = components
-    this.#quotas = new PeerQuotas(components)
-  }
-
-  async serve(session: MeshSession): Promise<void> {
+  async function serve(session: MeshSession): Promise<void> {
     const read = () => session.read(CACHE_FRAME_MAX_BYTES)
-    for (let frame = await read(); frame; frame = await read()) await this.#answer(session, decodeCacheRequest(frame))
+    for (let frame = await read(); frame; frame = await read()) await answer(session, decodeCacheRequest(frame))
     await session.close()
   }
 
-  drop(peer: PeerId): void {
-    this.#components.claims.drop(peer)
-    this.#quotas.drop(peer)
-  }
-
-  async #answer(session: MeshSession, request: CacheRequest): Promise<void> {
-    const { clock, claims, members } = this.#components
+  async function answer(session: MeshSession, request: CacheRequest): Promise<void> {
     const key = request.key as ActionKey
     const within = (ms: number, work: (signal: AbortSignal) => Promise<void>) =>
       withDeadline(clock, ms, session.closed, work)
     if (!members().some(({ id }) => id === session.peer)) {
       await within(CACHE_TRANSFER_MAX_MS, (signal) => sendReply(session, { status: 'refused' }, signal))
     } else if (request.ask === 'find') {
-      await within(CACHE_WAIT_MS + CACHE_TRANSFER_MAX_MS, (signal) => this.#find(session, key, request.claim, signal))
+      await within(CACHE_WAIT_MS + CACHE_TRANSFER_MAX_MS, (signal) => find(session, key, request.claim, signal))
     } else if (request.ask === 'store') {
-      await within(CACHE_STORE_MS, (signal) => this.#store(session, key, request.result, signal))
+      await within(CACHE_STORE_MS, (signal) => store(session, key, request.result, signal))
     } else if (request.ask === 'relay') {
       await within(CACHE_STORE_MS, async (signal) => {
-        const isKept = await this.#relay(session.peer, request, signal)
+        const isKept = await relayEntry(session.peer, request, signal)
         await sendReply(session, { status: isKept ? 'kept' : 'refused' }, signal)
       })
     } else {
@@ -83,25 +73,23 @@ class CacheReplica {
     }
   }
 
-  async #find(session: MeshSession, key: ActionKey, claim: boolean, signal: AbortSignal): Promise<void> {
-    const { clock, claims, localStore } = this.#components
-    if (await this.#sendEntry(session, key, signal)) return
+  async function find(session: MeshSession, key: ActionKey, claim: boolean, signal: AbortSignal): Promise<void> {
+    if (await sendEntry(session, key, signal)) return
     // There must be no await between the lookup and the claim, or a result arriving in between would be missed.
     const claimed = claim && localStore.results.find(key) === undefined ? claims.claim(key, session.peer) : NO_CLAIM
     if (claimed.kind === 'running') {
       await sendReply(session, { status: 'running' }, signal)
       // No longer than the client will wait.
       await withDeadline(clock, CACHE_WAIT_MS, signal, () => claimed.ended).catch(() => signal.throwIfAborted())
-      if (await this.#sendEntry(session, key, signal)) return
+      if (await sendEntry(session, key, signal)) return
     }
     await sendReply(session, { status: 'miss', claimed: claimed.kind === 'yours' }, signal)
   }
 
   /** Sends a key's entry. Returns false if there is none that may be replicated, or too much is already in transit. */
-  async #sendEntry(session: MeshSession, key: ActionKey, signal: AbortSignal): Promise<boolean> {
-    const { localStore } = this.#components
+  async function sendEntry(session: MeshSession, key: ActionKey, signal: AbortSignal): Promise<boolean> {
     const found = localStore.results.find(key)
-    const release = found && mayReplicate(found) ? this.#quotas.toHold(session.peer, totalBytes(found)) : undefined
+    const release = found && mayReplicate(found) ? quotas.toHold(session.peer, totalBytes(found)) : undefined
     if (found === undefined || release === undefined) return false
     using _held = disposable(release)
     const cacheEntry = await openEntry(localStore, found)
@@ -113,10 +101,9 @@ class CacheReplica {
     return true
   }
 
-  async #store(session: MeshSession, key: ActionKey, encoded: Uint8Array, signal: AbortSignal): Promise<void> {
+  async function store(session: MeshSession, key: ActionKey, encoded: Uint8Array, signal: AbortSignal): Promise<void> {
     const result = decodeActionResult(encoded)
-    const { claims, localStore } = this.#components
-    const release = result && (await this.#admit(session.peer, key, result))
+    const release = result && (await admit(session.peer, key, result))
     if (result === undefined || release === undefined) return sendReply(session, { status: 'refused' }, signal)
     using _held = disposable(release)
     const existing = localStore.results.find(key)
@@ -133,8 +120,11 @@ class CacheReplica {
   }
 
   /** Sends only what this client got from here, and only to the members that it names. Each checks it like any offer. */
-  async #relay(client: PeerId, request: CacheRequest & { ask: 'relay' }, signal: AbortSignal): Promise<boolean> {
-    const { relay, mesh, members, localStore, claims } = this.#components
+  async function relayEntry(
+    client: PeerId,
+    request: CacheRequest & { ask: 'relay' },
+    signal: AbortSignal,
+  ): Promise<boolean> {
     const key = request.key as ActionKey
     const result = decodeActionResult(request.result)
     const to = members().flatMap(({ id }) => (request.to.includes(id) ? [id] : []))
@@ -142,7 +132,7 @@ class CacheReplica {
     const cacheEntry = await relay.sent.take(client, result)
     if (cacheEntry === undefined) return false
     if (to.includes(mesh.self)) {
-      const release = await this.#admit(client, key, result)
+      const release = await admit(client, key, result)
       if (!release || !(await storeEntry(localStore, key, cacheEntry).finally(release))) return false
       claims.settle(key)
     }
@@ -151,12 +141,11 @@ class CacheReplica {
   }
 
   /** Checks and reserves room for an offered result. Returns a release function, or undefined to refuse the result. */
-  async #admit(peer: PeerId, key: ActionKey, result: ActionResult): Promise<(() => void) | undefined> {
-    const { mesh, members, signatures, rules } = this.#components
+  async function admit(peer: PeerId, key: ActionKey, result: ActionResult): Promise<(() => void) | undefined> {
     if (!replicas(key, members(), CACHE_REPLICAS_TOLERATED).includes(mesh.self)) return undefined
     if (!mayReplicate(result) || !(await isSigned(signatures, key, result))) return undefined
     if (!rules.admit(key, result)) return undefined
-    return this.#quotas.toStore(peer, totalBytes(result))
+    return quotas.toStore(peer, totalBytes(result))
   }
 }
 

@@ -29,23 +29,18 @@ export interface ResultBatchesComponents extends ListComponents {
 }
 
 /** Fetches many results at once, which costs the main thread a third of single lookups. */
-export class ResultBatches {
-  readonly #components: ResultBatchesComponents
-
-  constructor(components: ResultBatchesComponents) {
-    this.#components = components
-    const requestMaxBytes = BATCH_KEYS_MAX * SHA256_BYTES
-    serveMembers(components, { protocol: RESULTS_PROTOCOL, requestMaxBytes }, async (session, request) => {
-      const entries = await this.#entriesOf(keysIn(request))
-      await withDeadline(components.clock, EXCHANGE_MAX_MS, session.closed, (signal) =>
-        sendList(session, entries, signal),
-      )
-    })
-  }
+export function resultBatches(components: ResultBatchesComponents) {
+  const { mesh, members, store, isMarked, meshKey } = components
+  const requestMaxBytes = BATCH_KEYS_MAX * SHA256_BYTES
+  serveMembers(components, { protocol: RESULTS_PROTOCOL, requestMaxBytes }, async (session, request) => {
+    const entries = await entriesOf(keysIn(request))
+    await withDeadline(components.clock, EXCHANGE_MAX_MS, session.closed, (signal) =>
+      sendList(session, entries, signal),
+    )
+  })
 
   /** Asks one replica for each of at most `BATCH_KEYS_MAX` keys. Resolves to the sources of those that it has stored. Never rejects. */
-  async fetch(keys: readonly ActionKey[], signal: AbortSignal): Promise<ReadonlyMap<ActionKey, PeerId>> {
-    const { mesh, members, store } = this.#components
+  async function fetch(keys: readonly ActionKey[], signal: AbortSignal): Promise<ReadonlyMap<ActionKey, PeerId>> {
     const all = members()
     const byPeer = new Map<PeerId, ActionKey[]>()
     for (const key of keys) {
@@ -54,26 +49,29 @@ export class ResultBatches {
       if (peer !== undefined) byPeer.getOrInsertComputed(peer, () => []).push(key)
     }
     const fetching = Array.from(byPeer, async ([peer, own]) => {
-      const entries = await this.#request(peer, own, signal)
-      const outcomes = await storeBatch(this.#components, store, entries)
+      const entries = await requestFrom(peer, own, signal)
+      const outcomes = await storeBatch(components, store, entries)
       return entries.filter((_, at) => outcomes[at] === 'stored').map(({ key }) => [key, peer] as const)
     })
     return new Map((await Promise.all(fetching)).flat())
   }
 
-  async #request(peer: PeerId, keys: readonly ActionKey[], stopping: AbortSignal): Promise<readonly PortableEntry[]> {
+  async function requestFrom(
+    peer: PeerId,
+    keys: readonly ActionKey[],
+    stopping: AbortSignal,
+  ): Promise<readonly PortableEntry[]> {
     const exchange = async (session: MeshSession, signal: AbortSignal) => {
       await session.write(Buffer.from(keys.join(''), 'hex'), signal)
       return receiveList(session, keys.length, signal)
     }
     const request = { peer, protocol: RESULTS_PROTOCOL, failure: 'a batch of results did not arrive' }
-    const list = await requestList(this.#components, request, exchange, stopping)
+    const list = await requestList(components, request, exchange, stopping)
     const entries = list.flatMap((bytes) => decodePortableEntry(bytes) ?? []).filter(({ key }) => keys.includes(key))
     return entries.reduce((sum, { result }) => sum + totalBytes(result), 0) > BATCH_MAX_BYTES ? [] : entries
   }
 
-  async #entriesOf(keys: readonly ActionKey[]): Promise<readonly Uint8Array[]> {
-    const { isMarked, store, meshKey } = this.#components
+  async function entriesOf(keys: readonly ActionKey[]): Promise<readonly Uint8Array[]> {
     const unmarked = new Set<string>()
     let bytesLeft = BATCH_MAX_BYTES
     const found = keys.flatMap((key) => {
@@ -87,4 +85,8 @@ export class ResultBatches {
     const frames = await packBatch(store, results)
     return found.flatMap((entry, at) => (frames[at] && encodePackedEntry(meshKey, entry, frames[at])) ?? [])
   }
+
+  return { fetch }
 }
+
+export type ResultBatches = ReturnType<typeof resultBatches>

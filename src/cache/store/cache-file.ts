@@ -1,4 +1,4 @@
-import { type Sha256Hex, isSha256 } from '../../base/data/digest.ts'
+import { isSha256, type Sha256Hex } from '../../base/data/digest.ts'
 import type { Disk, DiskStat } from './disk.ts'
 
 /** The kinds of files that share the cache's size limit. */

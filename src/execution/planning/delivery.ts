@@ -1,5 +1,5 @@
-import { disposable } from '../../base/async/disposable.ts'
 import { PLAIN_FORMAT } from '../../action/diagnostic-format.ts'
+import { disposable } from '../../base/async/disposable.ts'
 import { bytesOf, type Content, isInStore, loaded } from '../../base/data/content.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ifThere } from '../../base/files/if-there.ts'

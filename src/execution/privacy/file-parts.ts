@@ -1,8 +1,7 @@
-import { disposable } from '../../base/async/disposable.ts'
-import { closeSync, openSync, readSync } from 'node:fs'
+import { readSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { sha256 } from '../../base/data/digest.ts'
-import { ifThere } from '../../base/files/if-there.ts'
+import { ifThere, withFile } from '../../base/files/if-there.ts'
 import { type ExactStats, statWithExactInode } from '../../base/files/inodes.ts'
 import { RESPONSE_FILE_MAX_BYTES } from '../../base/limits/limits.ts'
 import { listArchive, type ReadRange } from '../../toolchain/formats/archive.ts'
@@ -65,12 +64,9 @@ export function textAtStart(path: string, maxBytes: number): string {
 }
 
 function reading<T>(path: string, work: (read: ReadRange) => T): T | undefined {
-  return ifThere(() => {
-    const descriptor = openSync(path, 'r')
-    using _file = disposable(() => closeSync(descriptor))
-    return work((start, end) => {
-      const buffer = Buffer.allocUnsafe(end - start)
-      return buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, start))
-    })
-  })
+  const readerOf = (descriptor: number) => (start: number, end: number) => {
+    const buffer = Buffer.allocUnsafe(end - start)
+    return buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, start))
+  }
+  return ifThere(() => withFile(path, (descriptor) => work(readerOf(descriptor))))
 }

@@ -1,6 +1,5 @@
 import { formatName } from '../../action/diagnostic-format.ts'
-import type { LookupOptions } from '../../cache/compile-cache.ts'
-import type { CompileResult } from '../../cache/compile-result.ts'
+import type { CacheHit, LookupOptions } from '../../cache/compile-cache.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import type { Lookup } from '../../cache/lookup.ts'
 import { findManifest, type Manifests } from '../../cache/manifests.ts'
@@ -8,17 +7,12 @@ import type { MissReason } from '../../cache/miss-reason.ts'
 import { NOT_SHARED } from '../../cache/sharing.ts'
 import { diagnosticsIn } from '../../cache/stored-diagnostics.ts'
 import type { ActionIdentity, Alternative, Job } from '../../contract/action.ts'
-import type { PeerId } from '../../protocols/mesh.ts'
 import type { ServingComponents } from './components.ts'
 import type { JobDestinations } from './job-destinations.ts'
 
 /** A stored result, with the paths and the diagnostics of this call. Whoever gets it releases `result.stored`. */
-export interface Hit {
-  readonly kind: 'hit'
-  readonly result: CompileResult
+export interface Hit extends CacheHit {
   readonly exitCode: number
-  /** The peer that had it; undefined if this node did. */
-  readonly from: PeerId | undefined
   /** The alternative that made it, if any. */
   readonly alternative?: Alternative | undefined
   /** Set if a second key has led to it. Others wait for the action until this is called. */

@@ -1,5 +1,5 @@
-import { disposable } from '../../base/async/disposable.ts'
 import { DeadlineError, withDeadline } from '../../base/async/deadline.ts'
+import { disposable } from '../../base/async/disposable.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Declined, Job, PeerFault, PeerRun, Result } from '../../contract/action.ts'
 import { CompileCodecError } from '../../protocols/compile-codec.ts'

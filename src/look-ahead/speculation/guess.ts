@@ -1,6 +1,6 @@
 import assert from 'node:assert'
-import { disposable } from '../../base/async/disposable.ts'
 import { isDeepStrictEqual } from 'node:util'
+import { disposable } from '../../base/async/disposable.ts'
 import { messageOf } from '../../base/errors.ts'
 import { momentOf } from '../../cache/cacheable.ts'
 import { outputBytes } from '../../cache/compile-result.ts'

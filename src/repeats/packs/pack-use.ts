@@ -11,7 +11,7 @@ import { inside } from '../../inputs/routes.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
 import { type LocalSectionComponents, localSection, statesOfPart } from './local-section.ts'
 import type { OptionSet } from './option-set.ts'
-import { type Pack, idOf, type Part } from './pack.ts'
+import { idOf, type Pack, type Part } from './pack.ts'
 import type { Packs } from './packs.ts'
 import { otherFilesOf } from './part-paths.ts'
 

@@ -2,6 +2,7 @@ import { posix } from 'node:path'
 import type { TreeFile } from '../../action/input-tree.ts'
 import { factsOf } from '../../action/tree-files.ts'
 import { memoize } from '../../base/collections/memoize.ts'
+import { LINKS_MAX } from '../../base/limits/limits.ts'
 import { inside } from '../../inputs/routes.ts'
 import type { Check, CheckTable, DescribedFile } from './checks.ts'
 
@@ -17,7 +18,6 @@ export interface PartFolder {
   readonly files: readonly FileCheck[]
 }
 
-const LINKS_MAX = 40
 const PATHS_MAX = 4_096
 
 const normalized = memoize((path: string) => posix.resolve(path), PATHS_MAX)

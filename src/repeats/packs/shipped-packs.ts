@@ -21,16 +21,11 @@ const FOLDERS_MAX = 4_096
 const UNCHECKED = { state: 'unchecked', local: new Uint8Array() } as const
 
 /** Converts between this node's packs and those that travel. */
-export class ShippedPacks {
-  readonly #components: ShippedPacksComponents
-
-  constructor(components: ShippedPacksComponents) {
-    this.#components = components
-  }
+export function shippedPacks(components: ShippedPacksComponents) {
+  const { packs, rules } = components
 
   /** Adds the parts of a verified pack, and returns their keys. A malformed pack adds nothing. */
-  take(name: Sha256Hex, { bytes, signer }: SignedPack): readonly ActionKey[] {
-    const { packs } = this.#components
+  function take(name: Sha256Hex, { bytes, signer }: SignedPack): readonly ActionKey[] {
     const shipped = Pack.decode(name, bytes)
     if (!shipped?.isPortable) return []
     const parts = shipped.parts()
@@ -45,11 +40,10 @@ export class ShippedPacks {
   }
 
   /** The selected parts that may leave, without anything about this machine. Undefined if there are too few. */
-  ship(name: Sha256Hex, isSelected: (details: PartDetails) => boolean): Uint8Array | undefined {
-    const { packs, rules } = this.#components
+  function ship(name: Sha256Hex, isSelected: (details: PartDetails) => boolean): Uint8Array | undefined {
     const pack = packs.find(name)
     if (pack === undefined || pack.count < SHIPPED_PARTS_MIN) return undefined
-    const isMarked = memoize(this.#components.isMarkedFolder, FOLDERS_MAX)
+    const isMarked = memoize(components.isMarkedFolder, FOLDERS_MAX)
     const mayLeave = ({ details, checks }: Part) =>
       (details.signer === undefined || rules.trusts(details.signer)) &&
       isSelected(details) &&
@@ -65,13 +59,17 @@ export class ShippedPacks {
   }
 
   /** The parts with these keys, from the packs that were used after a wall time. */
-  *forArchive(keys: ReadonlySet<ActionKey>, usedSince: number): Iterable<readonly [Sha256Hex, Uint8Array]> {
-    for (const name of this.#components.records.packsUsedSince(usedSince)) {
-      const bytes = this.ship(name, ({ key }) => keys.has(key))
+  function* forArchive(keys: ReadonlySet<ActionKey>, usedSince: number): Iterable<readonly [Sha256Hex, Uint8Array]> {
+    for (const name of components.records.packsUsedSince(usedSince)) {
+      const bytes = ship(name, ({ key }) => keys.has(key))
       if (bytes !== undefined) yield [name, bytes]
     }
   }
+
+  return { take, ship, forArchive }
 }
+
+export type ShippedPacks = ReturnType<typeof shippedPacks>
 
 /** Reverses the versions of each call, so that adding them in turn restores their order. */
 function oldestFirst<T extends Pick<Part, 'name'>>(parts: readonly T[]): readonly T[] {

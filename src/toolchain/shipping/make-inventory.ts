@@ -1,5 +1,6 @@
 import { lstatSync, readlinkSync, realpathSync } from 'node:fs'
 import { posix } from 'node:path'
+import { LINKS_MAX } from '../../base/limits/limits.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 import { type LoaderComponents, loadedLibraries } from '../loaded-libraries.ts'
 import type { AnyToolchain } from '../toolchain.ts'
@@ -79,9 +80,6 @@ async function librariesOf(components: LoaderComponents, parts: readonly string[
   const folders = new Set(Array.from(byName.values(), (library) => realpathSync.native(posix.dirname(library))))
   return { files: [...files], folders: [...folders] }
 }
-
-/** The most symlinks followed for one path, as on Linux. */
-const LINKS_MAX = 40
 
 /** Collects files, with every symlink and directory that the paths to them pass through. */
 class FoundPaths {

@@ -1,5 +1,6 @@
 import { added, fields, text } from '../../base/data/shape.ts'
 import { TARGET_VARIABLE } from '../../base/launcher/launcher-constants.ts'
+import { isPreloadable } from '../../base/paths/file-name.ts'
 import type { Tool } from '../../contract/tool.ts'
 import type { Call } from '../../execution/calls/call.ts'
 import { disk } from '../../inputs/reads.ts'
@@ -10,7 +11,7 @@ import type { ClientHost } from '../host.ts'
 import { listProbes } from './compatible/start-qualification.ts'
 import { FollowedWrappers } from './followed-wrappers.ts'
 import { groupProbes } from './grouped/probe-query.ts'
-import { LtoTool } from './lto/lto-tool.ts'
+import { ltoTool } from './lto/lto-tool.ts'
 import type { LtoComponents } from './lto/split-link.ts'
 import { ccComponents } from './make-components.ts'
 import { compilerTool } from './plans/compiler-tool.ts'
@@ -22,8 +23,7 @@ import { WarmUp } from './warm-up.ts'
 export function ccClient(host: ClientHost): ToolClient {
   const components = ccComponents(host)
   const { fileView, scratchFolder, followLibrary: library = '' } = host
-  // LD_PRELOAD splits at spaces and colons, and expands `$`.
-  const canFollow = process.platform === 'linux' && disk.exists(library) && !/[\s:$]/.test(library)
+  const canFollow = process.platform === 'linux' && disk.exists(library) && isPreloadable(library)
   const warmUp = new WarmUp(
     { ...host, tool: compilerTool(components) },
     { path: process.env['PATH'] ?? '', scratchParent: scratchFolder, fileView },
@@ -65,7 +65,7 @@ export type CcClientComponents = LtoComponents & { readonly launcherPath?: strin
 
 export function ccTools(components: CcClientComponents): (call: Call) => Tool {
   const { launcherPath } = components
-  const compilers = launcherPath === undefined ? compilerTool(components) : new LtoTool(components, { launcherPath })
+  const compilers = launcherPath === undefined ? compilerTool(components) : ltoTool(components, { launcherPath })
   return ({ env, hello }) => {
     if (isScanDeps(hello.compiler)) return scanDepsTool(components)
     if (env.has(TARGET_VARIABLE)) return targetTool(components)

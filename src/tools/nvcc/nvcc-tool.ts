@@ -24,14 +24,14 @@ import { listedInputs } from './nvcc-queries.ts'
 import { planObservedCall } from './observed-call.ts'
 import { FILE_NAME, type Role, readArguments } from './options.ts'
 import { type NvccComponents, type ScannedCall, scanCall } from './scan-call.ts'
-import { StepRedirection } from './steps/step-redirection.ts'
+import { type StepRedirection, stepRedirection } from './steps/step-redirection.ts'
 
 /** A small source takes this long, mostly for the toolkit's headers. */
 const WHOLE_CALL: CostSample = { cpuMs: 10_000, bytes: 100_000, compiles: 1 }
 
 /** nvcc: a whole call is one action, for the host and all architectures. On a miss, its slow steps go to peers. */
 export function nvccTool(components: NvccComponents): Tool {
-  const redirection = new StepRedirection(components)
+  const redirection = stepRedirection(components)
   return {
     plan: (call) => plan(components, redirection, call),
     giveUp: (launcher, error) => leaveToCompiler(components, launcher, error),

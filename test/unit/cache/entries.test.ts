@@ -3,7 +3,7 @@ import { suite, test } from 'node:test'
 import type { ActionResult } from '../../../src/cache/action-result.ts'
 import { blobDigest } from '../../../src/cache/digest.ts'
 import { type EntryContent, entryKey, entryResult, supersedes, valueIn } from '../../../src/cache/entry.ts'
-import { LocalEntries } from '../../../src/cache/gateway-store.ts'
+import { type GatewayStore, localEntries } from '../../../src/cache/gateway-store.ts'
 import { diagnosticsPath } from '../../../src/cache/stored-diagnostics.ts'
 import { keyOf, resultOf } from './actions.ts'
 import { CacheBench, KIB, wordOf } from './cache-rig.ts'
@@ -23,11 +23,11 @@ function resultAt(createdAt: number, word: string, path = PATH): ActionResult {
   return entryResult(path, contentOf(word), { producer: 'here', createdAt })
 }
 
-function entriesOf({ clock, cache }: CacheBench, maxBytes = 1024 * KIB): LocalEntries {
-  return new LocalEntries({ clock, ...cache, signatures: fakeSignatures('here'), producer: 'here' }, { maxBytes })
+function entriesOf({ clock, cache }: CacheBench, maxBytes = 1024 * KIB): GatewayStore {
+  return localEntries({ clock, ...cache, signatures: fakeSignatures('here'), producer: 'here' }, { maxBytes })
 }
 
-async function wordAt(entries: LocalEntries): Promise<string | undefined> {
+async function wordAt(entries: GatewayStore): Promise<string | undefined> {
   return wordOf(await (await entries.find(NAME))?.read())
 }
 
@@ -91,7 +91,7 @@ suite('the entries of a machine', () => {
 
   test('are replaced and removed even where the clock was ahead', async () => {
     const bench = await CacheBench.started()
-    await new LocalEntries(
+    await localEntries(
       {
         clock: { wallTime: () => bench.clock.wallTime() + 1_000_000 },
         ...bench.cache,

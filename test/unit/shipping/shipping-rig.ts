@@ -12,7 +12,7 @@ import type { Mesh, MeshSession, PeerId } from '../../../src/protocols/mesh.ts'
 import { decodeToolchainRequest, type FileRequest } from '../../../src/protocols/toolchain-transfer.ts'
 import type { KnownPeer, PeerTableListener } from '../../../src/scheduler/peers/peer-table.ts'
 import { ShippedToolchains } from '../../../src/shipping/shipped-toolchains.ts'
-import { ToolchainFetcher } from '../../../src/shipping/toolchain-fetcher.ts'
+import { toolchainFetcher } from '../../../src/shipping/toolchain-fetcher.ts'
 import { ToolchainServer, type ToolchainServerComponents } from '../../../src/shipping/toolchain-server.ts'
 import type { ToolchainInventory } from '../../../src/toolchain/shipping/inventory.ts'
 import { ToolchainStore } from '../../../src/toolchain/shipping/toolchain-store.ts'
@@ -108,7 +108,7 @@ export class ShippingRig {
       clock,
       log: silentLog,
       store,
-      fetcher: new ToolchainFetcher({ clock, random: new SimRandom(1), mesh, peers: trusted, store }),
+      fetcher: toolchainFetcher({ clock, random: new SimRandom(1), mesh, peers: trusted, store }),
       peers: {
         alive: others,
         get: (id) => others().find((peer) => peer.id === id),

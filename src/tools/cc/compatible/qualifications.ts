@@ -13,7 +13,7 @@ import type { Toolchain } from '../../../toolchain/toolchain.ts'
 import { isClang, llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { CompileNeeds } from './options.ts'
 import type { CompatibleClient, Probe, ProbeFailure, RunProbe } from './run-probe.ts'
-import { type VerdictsComponents, type Subject, subjectKey, type Verdict, Verdicts } from './verdicts.ts'
+import { type Subject, subjectKey, type Verdict, Verdicts, type VerdictsComponents } from './verdicts.ts'
 
 export interface QualificationsComponents extends VerdictsComponents {
   /** The peers that may get compiles. */

@@ -1,6 +1,6 @@
 import { RunningTasks } from '../../../base/async/running-tasks.ts'
 import { lruCache } from '../../../base/collections/lru-cache.ts'
-import { type Shaped, fields, nullable, text } from '../../../base/data/shape.ts'
+import { fields, nullable, type Shaped, text } from '../../../base/data/shape.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { FORMAT_VERSIONS } from '../../../base/state/format-versions.ts'
 import type { SavedStateComponents } from '../../../base/state/saved-state.ts'

@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path'
+import { isPreloadable } from '../../../base/paths/file-name.ts'
 import { stateFile } from '../../../base/state/state-files.ts'
 import { disk } from '../../../inputs/reads.ts'
 import type { ClientHost } from '../../host.ts'
@@ -13,8 +14,7 @@ export type IncrementalComponents = Readonly<ReturnType<typeof incrementalCompon
 export function incrementalComponents(host: ClientHost) {
   const { log, settings, stateDirectory, stops, flushes, launcherPath = '/', runInBackground } = host
   const path = join(dirname(launcherPath), 'pause.so')
-  // LD_PRELOAD splits at spaces and colons, and expands `$`.
-  const isUsable = ['x64', 'arm64'].includes(process.arch) && disk.exists(path) && !/[\s:$]/.test(path)
+  const isUsable = ['x64', 'arm64'].includes(process.arch) && disk.exists(path) && isPreloadable(path)
   const paused = new PausedCompilers(host)
   const afterEdits = new AfterEdits(host)
   const trust = new Trust({ ...host, file: stateFile(log, stateDirectory, 'incremental.cbor') })

@@ -5,7 +5,6 @@ import { isProcessPath } from '../../../base/paths/process-path.ts'
 import type { RunChanges, Steps } from '../../../contract/local-run.ts'
 import type { Planned, SharedByOptions, Tool, Untouched } from '../../../contract/tool.ts'
 import { type Call, hasOtherView } from '../../../execution/calls/call.ts'
-import type { LauncherConnection } from '../../../execution/calls/launcher-connection.ts'
 import { parseCommandLine } from '../calls/command-line.ts'
 import { isConfigureTest } from '../calls/configure-test.ts'
 import { hasSpecsInLibraryPath, isRefusedEnvironment, replacesLinker } from '../calls/refused-environment.ts'
@@ -26,37 +25,25 @@ const ENV_PROGRAM = '/usr/bin/env'
 const SHOWS_STEPS = /^(?:-v|--verbose|-###|--?save-temps.*|-time.*|-Wl,(?:.*,)?-(?:v|debug|-?plugin-opt=-.*)(?:,.*)?)$/s
 
 /** The compiler tool, extended so that the code generation of links with link-time optimization is distributed and cached. */
-export class LtoTool implements Tool {
-  readonly #components: LtoComponents
-  readonly #compilers: Tool
-  readonly #launcherPath: string
+export function ltoTool(components: LtoComponents, { launcherPath }: { readonly launcherPath: string }): Tool {
+  const compilers = compilerTool(components)
 
-  constructor(components: LtoComponents, { launcherPath }: { readonly launcherPath: string }) {
-    this.#components = components
-    this.#compilers = compilerTool(components)
-    this.#launcherPath = launcherPath
-  }
-
-  async plan(call: Call): Promise<Planned | Untouched> {
+  async function plan(call: Call): Promise<Planned | Untouched> {
     if (call.env.has(COMPILER_VARIABLE))
-      return { ...untouched(call, { reason: 'not-a-compile', light: false }), split: this.#components.innerCalls.split }
-    const planned = await this.#compilers.plan(call)
+      return { ...untouched(call, { reason: 'not-a-compile', light: false }), split: components.innerCalls.split }
+    const planned = await compilers.plan(call)
     const { light } = planned.kind === 'action' ? planned.policy : planned
     if (light || planned.runLocally || call.launcher === undefined || call.hello.args.includes('-c')) return planned
-    return { ...planned, runLocally: async (runner, steps) => runner.run(await this.#redirect(call, steps)) }
+    return { ...planned, runLocally: async (runner, steps) => runner.run(await redirect(call, steps)) }
   }
 
-  async planOptions(call: Call): Promise<SharedByOptions | undefined> {
-    return call.env.has(COMPILER_VARIABLE) ? undefined : this.#compilers.planOptions?.(call)
-  }
-
-  giveUp(launcher: LauncherConnection, error: unknown): Promise<void> {
-    return this.#compilers.giveUp(launcher, error)
+  async function planOptions(call: Call): Promise<SharedByOptions | undefined> {
+    return call.env.has(COMPILER_VARIABLE) ? undefined : compilers.planOptions?.(call)
   }
 
   /** The changes that bring a link's code generation to the node. Undefined if it has to run as it is. */
-  async #redirect(call: Call, steps: Steps): Promise<RunChanges | undefined> {
-    const link = await this.#split(call, steps.slot)
+  async function redirect(call: Call, steps: Steps): Promise<RunChanges | undefined> {
+    const link = await splitLink(call, steps.slot)
     if (link === undefined) return undefined
     const parent = steps.accept({
       // Like the link, its parts may run locally even with `--no-fallback`.
@@ -66,8 +53,7 @@ export class LtoTool implements Tool {
     return { command: (argv) => [ENV_PROGRAM, parent, `${COMPILER_VARIABLE}=${link.compiler}`, ...link.command(argv)] }
   }
 
-  async #split(call: Call, slot: Slot): Promise<SplitLink | undefined> {
-    const components = this.#components
+  async function splitLink(call: Call, slot: Slot): Promise<SplitLink | undefined> {
     const { files, privacy, toolchains } = components
     const { hello, env } = call
     const { compiler, cwd, tool } = hello
@@ -76,7 +62,7 @@ export class LtoTool implements Tool {
     if (typeof args === 'string' || !usesLto(args, cwd, files) || args.some((arg) => SHOWS_STEPS.test(arg)))
       return undefined
     // `env` would take a path with `=` for a variable.
-    if (compiler.includes('=') || !components.table.exists(ENV_PROGRAM) || !components.table.exists(this.#launcherPath))
+    if (compiler.includes('=') || !components.table.exists(ENV_PROGRAM) || !components.table.exists(launcherPath))
       return undefined
     if (isRefusedEnvironment(env) || replacesLinker(env) || isProcessPath(env.get('PWD'))) return undefined
     if (privacy.ofJob({ call: { ...call, hello: { ...hello, args } } })) return undefined
@@ -88,8 +74,10 @@ export class LtoTool implements Tool {
     if (mode !== 'link' || asks || isTest) return undefined
     if (hasSpecsInLibraryPath({ family, toolchain, tool, args, cwd, env }, files)) return undefined
     const split = SPLITTERS[FAMILIES[family].driver.ltoInterface]
-    return split(components, { call, toolchain, args, launcherPath: this.#launcherPath, slot })
+    return split(components, { call, toolchain, args, launcherPath, slot })
   }
+
+  return { plan, planOptions, giveUp: (launcher, error) => compilers.giveUp(launcher, error) }
 }
 
 /** gcc also optimizes LTO objects if the link has no `-flto`. Projects compile their objects alike, so the first one tells. */

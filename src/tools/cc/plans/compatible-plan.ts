@@ -30,7 +30,7 @@ import { assemblerInputsInC } from '../preprocessed/assembler-inputs.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import type { CompatibleLedger } from './compatible-ledger.ts'
 import type { QueriedCompile } from './concrete-call.ts'
-import { type PreprocessorRun, canRunCompiler, mayGroup, runCompiler, runPreprocessor } from './local-preprocessor.ts'
+import { canRunCompiler, mayGroup, type PreprocessorRun, runCompiler, runPreprocessor } from './local-preprocessor.ts'
 import type { ResultCheck } from './result-check.ts'
 
 type CompilePlan = Planned & {

@@ -8,7 +8,7 @@ import { isClangInterface } from '../../../toolchain/formats/outputs.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 import { isModuleInterface } from '../calls/module-map.ts'
 import type { CcComponents } from '../components.ts'
-import { type Overwriting, FAMILIES } from '../families/families.ts'
+import { FAMILIES, type Overwriting } from '../families/families.ts'
 
 type Delivered = Pick<Produced, 'result' | 'exitCode'>
 

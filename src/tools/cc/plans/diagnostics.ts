@@ -1,5 +1,5 @@
-import { disposable } from '../../../base/async/disposable.ts'
 import { plainDiagnostics } from '../../../action/plain-diagnostics.ts'
+import { disposable } from '../../../base/async/disposable.ts'
 import type { DiagnosticsReader } from '../../../contract/action.ts'
 import type { Call } from '../../../execution/calls/call.ts'
 import { slotFor } from '../../../execution/calls/suspension.ts'

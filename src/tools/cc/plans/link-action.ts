@@ -18,7 +18,7 @@ import { isReplaceable, type LinkInvocation, parseLink } from '../links/link-inv
 import { linkEnvironment } from '../links/linker-query.ts'
 import { isMachO, objectTimes, withObjectTimes } from '../links/mach-o/debug-map.ts'
 import { DEPENDENCY_INFO_OPTION, dependencyInfoArgs, parseDependencyInfo } from '../links/mach-o/dependency-info.ts'
-import { type MachOLink, linksMachO } from '../links/mach-o/mach-o-linkers.ts'
+import { linksMachO, type MachOLink } from '../links/mach-o/mach-o-linkers.ts'
 import type { KnownCall } from './concrete-call.ts'
 
 /** A link with its inputs as they were at one moment. */

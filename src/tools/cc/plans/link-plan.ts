@@ -26,7 +26,16 @@ import { type LinkKeys, QUOTED_SOURCES_MAX } from '../links/link-results.ts'
 import { quotedSources, quotesSource } from '../links/quoted-sources.ts'
 import type { KnownCall } from './concrete-call.ts'
 import { readerOf, readerWithUnknownFormat } from './diagnostics.ts'
-import { type LinkJob, isDeliverable, type LinkAction, linkAction, linkOf, mayWrite, ReportedLink, withMessages } from './link-action.ts'
+import {
+  isDeliverable,
+  type LinkAction,
+  type LinkJob,
+  linkAction,
+  linkOf,
+  mayWrite,
+  ReportedLink,
+  withMessages,
+} from './link-action.ts'
 
 type CachedLink = LinkJob & { readonly isWorthCaching: () => boolean }
 

@@ -1,7 +1,7 @@
-import { disposable } from '../../../base/async/disposable.ts'
 import { mkdtempDisposable, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { preprocessedFiles } from '../../../action/line-markers.ts'
+import { disposable } from '../../../base/async/disposable.ts'
 import { TIMESTAMP_GRANULE_MS } from '../../../base/files/settled.ts'
 import { SOURCE_MAX_BYTES } from '../../../base/limits/limits.ts'
 import { inFolder, isDevice } from '../../../base/paths/file-name.ts'

@@ -14,7 +14,7 @@ import { sdkFolder, sdkIn } from '../preprocessed/sdk.ts'
 import { shippableText, type TextOrigin } from '../preprocessed/shippable-text.ts'
 import { remoteArguments } from '../preprocessed/text-arguments.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
-import { type PreprocessorRun, canRunCompiler, runPreprocessor } from './local-preprocessor.ts'
+import { canRunCompiler, type PreprocessorRun, runPreprocessor } from './local-preprocessor.ts'
 import type { TreeJob } from './tree-packer.ts'
 
 /** A compile in preprocessed mode. */

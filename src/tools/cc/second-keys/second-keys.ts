@@ -1,7 +1,7 @@
-import { disposable } from '../../../base/async/disposable.ts'
 import { encode } from 'cborg'
 import { Tree } from '../../../action/tree.ts'
 import { digestFiles } from '../../../action/tree-files.ts'
+import { disposable } from '../../../base/async/disposable.ts'
 import { lazy } from '../../../base/collections/memoize.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
 import { ifThere } from '../../../base/files/if-there.ts'

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
 import { fields, text } from '../../../base/data/shape.ts'
 import { ifThere } from '../../../base/files/if-there.ts'
@@ -218,8 +218,8 @@ function configuredIn(folder: string): Configured | undefined {
 
 /** Of several build directories, the one that changed last. */
 function configuredBelow(folder: string): Configured | undefined {
-  const found = (ifThere(() => readdirSync(folder)) ?? []).flatMap((name) => configuredAt(join(folder, name)) ?? [])
-  return found
+  return namesIn(folder)
+    .flatMap((name) => configuredAt(join(folder, name)) ?? [])
     .filter(({ source }) => isBelow(source, folder))
     .sort((one, other) => statSync(other.build).mtimeMs - statSync(one.build).mtimeMs)[0]
 }

@@ -6,7 +6,7 @@ import { asBlobDigest } from '../../../cache/digest.ts'
 import type { BlobStore } from '../../../cache/store/blob-store.ts'
 import { decompress } from '../../../protocols/compression.ts'
 import type { MeshSession } from '../../../protocols/mesh.ts'
-import { decodeProgramRequest, PROGRAM_PROTOCOL, type ProgramRequest } from '../../../protocols/program.ts'
+import { decodeProgramRequest, PROGRAM_PROTOCOL, type ProgramRequest, totalBytes } from '../../../protocols/program.ts'
 import { receiveBytes } from '../../../protocols/transfer.ts'
 import { compilerFamily, isCxxDriver } from '../../../toolchain/compiler-names.ts'
 import { programFolders } from '../../../toolchain/program-folders.ts'
@@ -107,10 +107,6 @@ async function byDigest(
     release()
     throw error
   }
-}
-
-function totalBytes(files: ProgramRequest['files']): number {
-  return files.reduce((sum, { bytes }) => sum + bytes, 0)
 }
 
 /**

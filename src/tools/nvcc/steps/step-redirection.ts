@@ -4,6 +4,7 @@ import type { LocalReason } from '../../../action/local-reason.ts'
 import type { Slot } from '../../../base/async/slots.ts'
 import { ifThere } from '../../../base/files/if-there.ts'
 import { makeFolder } from '../../../base/files/make-folder.ts'
+import { isPreloadable } from '../../../base/paths/file-name.ts'
 import type { Writing } from '../../../contract/action.ts'
 import type { RunChanges, RunLocally, StepServer, Steps } from '../../../contract/local-run.ts'
 import { BufferedLauncher } from '../../../execution/calls/buffered-launcher.ts'
@@ -24,83 +25,79 @@ const ENV_PROGRAM = '/usr/bin/env'
 const SCRIPT = { path: 'steps/nvcc', text: '#!/bin/sh\nexec "$@"\n' }
 
 /** Has the slow steps of nvcc call the launcher (redirect.c). */
-export class StepRedirection {
-  readonly #components: NvccComponents
-  readonly #library: string
-  readonly #script: string
-  readonly #memory: StepMemory
+export function stepRedirection(components: NvccComponents) {
+  const { peers, privacy } = components
+  const library = join(dirname(components.launcherPath ?? ''), 'cuda-steps.so')
+  const memory = new StepMemory(components)
+  const script = join(components.stateDirectory, SCRIPT.path)
 
-  constructor(components: NvccComponents) {
-    this.#components = components
-    this.#library = join(dirname(components.launcherPath ?? ''), 'cuda-steps.so')
-    this.#memory = new StepMemory(components)
-    this.#script = join(components.stateDirectory, SCRIPT.path)
-  }
-
-  isStep({ hello }: Call): boolean {
-    return hello.compiler === this.#script
+  function isStep({ hello }: Call): boolean {
+    return hello.compiler === script
   }
 
   /** Why nvcc has to run a call's steps by itself, if it does. */
-  obstacleForSteps(call: Call, { product }: NvccCommand): { reason: LocalReason; cause?: string } | undefined {
-    const { peers, privacy } = this.#components
+  function obstacleForSteps(call: Call, { product }: NvccCommand): { reason: LocalReason; cause?: string } | undefined {
     const { verify, cache } = call.options
     if (product === 'list' || privacy.ofJob({ call })) return { reason: 'cuda' }
     if (!cache && !peers().some(({ announcement }) => announcement.takesTrees)) return { reason: 'cuda' }
-    const cause = verify ? '--verify' : product === 'object' ? this.#obstacle(call) : 'it writes only device code'
+    const cause = verify ? '--verify' : product === 'object' ? obstacle(call) : 'it writes only device code'
     return cause === undefined ? undefined : { reason: 'cuda-in-one-piece', cause }
   }
 
   /** The changes that bring the steps of a call without such an obstacle to the node. */
-  redirectSteps(call: Call, scanned: ScannedCall, steps: Steps): RunChanges {
-    const running = new RunningCall(this.#components, this.#memory, { call, scanned, slot: steps.slot })
+  function redirectSteps(call: Call, scanned: ScannedCall, steps: Steps): RunChanges {
+    const running = new RunningCall(components, memory, { call, scanned, slot: steps.slot })
     const { files, links } = scanned.shipment.tree
     const origins = [...files, ...links, ...scanned.command.optionsFiles].map(({ path }) => path)
     const parent = steps.accept({ origins, serve: (inner, run) => running.serve(inner, run) })
-    return { ...this.#redirecting(call, parent), start: (request, start) => running.run(request, start) }
+    return { ...redirecting(call, parent), start: (request, start) => running.run(request, start) }
   }
 
   /** Runs an untouched call so that the compiles of its C and C++ sources reach the node. Undefined if it has none. */
-  ofHostSources(call: Call): RunLocally | undefined {
+  function ofHostSources(call: Call): RunLocally | undefined {
     if (hostSourcesAmong(readArguments(call.hello.args)).length === 0) return undefined
-    if (hasOtherView(this.#components, call) || this.#obstacle(call) !== undefined) return undefined
+    if (hasOtherView(components, call) || obstacle(call) !== undefined) return undefined
     return (runner, { slot, accept }) => {
-      const server = hostSourceServer(this.#components, call, slot, runner.writing)
-      return runner.run(this.#redirecting(call, accept(server)))
+      const server = hostSourceServer(components, call, slot, runner.writing)
+      return runner.run(redirecting(call, accept(server)))
     }
   }
 
   /** What keeps the library from being preloaded, if anything. */
-  #obstacle({ hello, env }: Call): string | undefined {
-    if (this.#components.launcherPath === undefined) return 'there is no native launcher'
+  function obstacle({ hello, env }: Call): string | undefined {
+    if (components.launcherPath === undefined) return 'there is no native launcher'
     if (env.has('LD_PRELOAD')) return 'LD_PRELOAD'
-    // LD_PRELOAD splits at spaces and colons, and expands `$`. `env` would take a path with `=` for a variable.
-    if (/[\s:$]/.test(this.#library)) return this.#library
+    if (!isPreloadable(library)) return library
+    // `env` would take a path with `=` for a variable.
     if (hello.compiler.includes('=')) return hello.compiler
-    const missing = [this.#library, ENV_PROGRAM].find((path) => !disk.exists(path))
-    return missing ?? (this.#ensureScript() ? undefined : this.#script)
+    const missing = [library, ENV_PROGRAM].find((path) => !disk.exists(path))
+    return missing ?? (ensureScript() ? undefined : script)
   }
 
-  #redirecting({ hello }: Call, parent: string): RunChanges {
+  function redirecting({ hello }: Call, parent: string): RunChanges {
     const variables = [
-      `LD_PRELOAD=${this.#library}`,
-      `HG_NVCC_LAUNCHER=${this.#components.launcherPath}`,
-      `HG_NVCC_SCRIPT=${this.#script}`,
+      `LD_PRELOAD=${library}`,
+      `HG_NVCC_LAUNCHER=${components.launcherPath}`,
+      `HG_NVCC_SCRIPT=${script}`,
     ]
     return { command: (argv) => [ENV_PROGRAM, ...variables, parent, hello.compiler, ...argv.slice(1)] }
   }
 
-  #ensureScript(): boolean {
-    const isWritten = () => disk.read(this.#script)?.toString() === SCRIPT.text
+  function ensureScript(): boolean {
+    const isWritten = () => disk.read(script)?.toString() === SCRIPT.text
     if (isWritten()) return true
     ifThere(() => {
-      makeFolder(dirname(this.#script), 0o700)
-      writeFileSync(`${this.#script}.new`, SCRIPT.text, { mode: 0o755 })
-      renameSync(`${this.#script}.new`, this.#script)
+      makeFolder(dirname(script), 0o700)
+      writeFileSync(`${script}.new`, SCRIPT.text, { mode: 0o755 })
+      renameSync(`${script}.new`, script)
     })
     return isWritten()
   }
+
+  return { isStep, obstacleForSteps, redirectSteps, ofHostSources }
 }
+
+export type StepRedirection = ReturnType<typeof stepRedirection>
 
 /**
  * Serves the steps of an nvcc that runs untouched in `slot`, and has claimed its outputs with `writing`. Its compiles of C and

@@ -3,7 +3,7 @@ import { suite, test } from 'node:test'
 import { ENTRY_ASKS_AT_ONCE_MAX } from '../../../../src/base/limits/limits.ts'
 import { blobDigest } from '../../../../src/cache/digest.ts'
 import { type EntryName, entryKey, entryResult } from '../../../../src/cache/entry.ts'
-import { LocalEntries } from '../../../../src/cache/gateway-store.ts'
+import { localEntries } from '../../../../src/cache/gateway-store.ts'
 import { storeEntry } from '../../../../src/cache/mesh/cache-entry.ts'
 import { MeshEntries } from '../../../../src/cache/mesh/mesh-entries.ts'
 import { replicas } from '../../../../src/cache/mesh/rendezvous.ts'
@@ -22,7 +22,7 @@ function bench() {
   const node = (id: string) => {
     const { localStore, cache } = mesh.node(id)
     const parts = { clock: mesh.clock, ...localStore, results: localStore.results, blobs: localStore.blobs }
-    const local = new LocalEntries({ ...parts, signatures: fakeSignatures(id), producer: id }, { maxBytes: 1e6 })
+    const local = localEntries({ ...parts, signatures: fakeSignatures(id), producer: id }, { maxBytes: 1e6 })
     return new MeshEntries({ localStore, local, mesh: cache })
   }
   const [a, b, c, d] = [node('a'), node('b'), node('c'), node('d')]

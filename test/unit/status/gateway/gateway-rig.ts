@@ -1,5 +1,5 @@
 import type { FastifyInstance, InjectOptions } from 'fastify'
-import { type GatewayStore, LocalEntries } from '../../../../src/cache/gateway-store.ts'
+import { type GatewayStore, localEntries } from '../../../../src/cache/gateway-store.ts'
 import { gateway } from '../../../../src/status/gateway/gateway.ts'
 import type { AccessComponents, Audience } from '../../../../src/status/http-access.ts'
 import { statusPages } from '../../../../src/status/http-pages.ts'
@@ -33,7 +33,7 @@ export class GatewayBench {
 
   static async started(audience: Audience = 'user', maxBytes = 1024 * KIB): Promise<GatewayBench> {
     const bench = await CacheBench.started(maxBytes)
-    const entries = new LocalEntries(
+    const entries = localEntries(
       { clock: bench.clock, ...bench.cache, signatures: fakeSignatures('here'), producer: 'here' },
       { maxBytes },
     )

@@ -1,15 +1,11 @@
-import type { Clock } from '../../../../base/clock.ts'
 import { sha256 } from '../../../../base/data/digest.ts'
 import { messageOf } from '../../../../base/errors.ts'
-import type { Logger } from '../../../../base/log.ts'
 import { FORMAT_VERSIONS } from '../../../../base/state/format-versions.ts'
-import { SavedState, type StateFile } from '../../../../base/state/saved-state.ts'
+import { SavedState, type SavedStateComponents, type StateFile } from '../../../../base/state/saved-state.ts'
 import type { Queries } from '../../../../toolchain/queries.ts'
 import type { MachOLink } from './mach-o-linkers.ts'
 
-export interface LinkerVerdictsComponents {
-  readonly clock: Clock
-  readonly log: Logger
+export interface LinkerVerdictsComponents extends SavedStateComponents {
   readonly queries: Queries
   /** Holds the digests of the setups that have passed, one on each line. */
   readonly file: StateFile
