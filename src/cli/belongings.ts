@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
-import { namesIn } from '../base/files/names-in.ts'
+import { namesIn } from '../base/files/if-there.ts'
 import { privateFolder } from '../base/files/private-folder.ts'
 import { TEMPORARY_NAME } from '../base/files/temporary-folder.ts'
 import { STARTING_FOLDER } from '../base/launcher/launcher-constants.ts'

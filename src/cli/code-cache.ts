@@ -1,9 +1,8 @@
 import { existsSync, lstatSync, realpathSync, rmSync, statSync } from 'node:fs'
 import { enableCompileCache } from 'node:module'
 import { dirname, isAbsolute, join } from 'node:path'
-import { ifThere } from '../base/files/if-there.ts'
+import { ifThere, namesIn } from '../base/files/if-there.ts'
 import { makeFolder } from '../base/files/make-folder.ts'
-import { namesIn } from '../base/files/names-in.ts'
 import { userId } from '../base/system/user-id.ts'
 
 // Node's compile cache holds the bytecode of our own programs. Only a starting node creates its directory, so that

@@ -1,6 +1,5 @@
 import type { ArchivedPacks } from '../cache/pack-entry.ts'
-import { systemMarkerFiles, withAncestors } from '../execution/privacy/marker.ts'
-import { MarkerSearch } from '../execution/privacy/marker-search.ts'
+import { MarkerSearch, systemMarkerFiles, withAncestors } from '../execution/privacy/marker.ts'
 import { temporarySigner } from '../node/libp2p/peer-signatures.ts'
 import { Packs } from '../repeats/packs/packs.ts'
 import { shippedPacks } from '../repeats/packs/shipped-packs.ts'

@@ -31,7 +31,7 @@ import { allowedResults, RESULT_RULES_FILE, ResultRules } from '../cache/result-
 import { QuietTimes } from '../cache/store/quiet-times.ts'
 import { systemDisk } from '../cache/store/system-disk.ts'
 import { WaitBudget } from '../cache/wait-budget.ts'
-import { listedMarkerFiles } from '../execution/privacy/marker-search.ts'
+import { listedMarkerFiles } from '../execution/privacy/marker.ts'
 import { ResultFolders } from '../execution/privacy/result-folders.ts'
 import { cacheMembers } from '../scheduler/peers/cache-members.ts'
 import { createProvenance } from '../scheduler/peers/provenance.ts'

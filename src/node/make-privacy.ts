@@ -1,6 +1,5 @@
 import { stateFile } from '../base/state/state-files.ts'
-import { systemMarkerFiles } from '../execution/privacy/marker.ts'
-import { listedMarkerFiles } from '../execution/privacy/marker-search.ts'
+import { listedMarkerFiles, systemMarkerFiles } from '../execution/privacy/marker.ts'
 import { namedMarkers } from '../execution/privacy/named-markers.ts'
 import { OutputRecords } from '../execution/privacy/output-records.ts'
 import { Privacy } from '../execution/privacy/privacy.ts'

@@ -1,6 +1,8 @@
 import { isSha256 } from '../base/data/digest.ts'
 import { added, amount, bytesUpTo, cleanText, countUpTo, flag, list, type Shape, word } from '../base/data/shape.ts'
+import { HybridgridError } from '../base/errors.ts'
 import {
+  COMPILE_HEADER_MAX_BYTES,
   INPUT_MAX_BYTES,
   OUTPUT_MAX_BYTES,
   OUTPUTS_IN_HEADER_MAX_BYTES,
@@ -11,6 +13,7 @@ import {
 } from '../base/limits/limits.ts'
 import { isOnDrive } from '../base/paths/windows-path.ts'
 import { isToolchainId } from '../toolchain/shipping/inventory.ts'
+import { type CodecFailure, frameCodec } from './cbor.ts'
 import { isAbsolutePath, isArguments, isEnvironment, isPath } from './common-fields.ts'
 import { packedMaxBytes } from './compression.ts'
 import { PRODUCER } from './producer.ts'
@@ -40,7 +43,7 @@ function compressed<T extends ContentsHeader>(schema: Schema<T>): Schema<T> {
 }
 
 /** Precedes the contents that a worker requested, which are concatenated in that order into one zstd frame. */
-export function contentsHeader(maxBytes: number): Schema<ContentsHeader> {
+function contentsHeader(maxBytes: number): Schema<ContentsHeader> {
   return compressed(map(sizes(maxBytes)))
 }
 export type ContentsHeader = Readonly<Record<keyof ReturnType<typeof sizes>, number>>
@@ -87,7 +90,7 @@ const SDK = map({
 export type Sdk = Decoded<typeof SDK>
 
 /** The first frame of a request. */
-export const COMPILE_REQUEST = map({
+const COMPILE_REQUEST = map({
   /** The tool whose rules apply. If it is given, it must be the toolchain's. */
   tool: optional(cleanText),
   toolchain: isToolchainId,
@@ -126,7 +129,7 @@ export const COMPILE_REQUEST = map({
 export type CompileRequest = Decoded<typeof COMPILE_REQUEST>
 
 /** Why a worker did not run a compile. The client then tries elsewhere. */
-export const WORKER_REFUSALS = [
+const WORKER_REFUSALS = [
   'busy',
   'toolchain-missing',
   'arguments-refused',
@@ -180,7 +183,7 @@ const DONE = map({
 })
 
 /** The first frame of a reply. */
-export const COMPILE_REPLY = union('status', {
+const COMPILE_REPLY = union('status', {
   /** The outputs that are not inlined follow in order, zstd-compressed. */
   done: checked(DONE, 'exitCode', ({ exitCode, signal }) => (exitCode === undefined) !== (signal === undefined)),
   refused: map({ code: word(...WORKER_REFUSALS) }),
@@ -191,3 +194,51 @@ export const COMPILE_REPLY = union('status', {
 })
 export type CompileReply = Decoded<typeof COMPILE_REPLY>
 export type CompileEnd = Extract<CompileReply, { status: 'done' | 'refused' }>
+
+const CODES = {
+  tooLong: 'COMPILE_HEADER_TOO_LONG',
+  notCbor: 'COMPILE_HEADER_NOT_CBOR',
+  badField: 'COMPILE_FIELD_BAD',
+} as const
+
+/** A malformed frame of the compile protocol. The functions below throw nothing else. */
+export class CompileCodecError extends HybridgridError<CodecFailure<typeof CODES>> {}
+
+const frames = frameCodec(CompileCodecError, CODES, COMPILE_HEADER_MAX_BYTES)
+
+/**
+ * With `calledAs`, a tree's `compiler` is not sent. The worker derives it, so that the program that it checks is the one
+ * that it starts.
+ */
+const REQUEST: Schema<CompileRequest> = {
+  read(wire, name) {
+    const [cwd, calledAs, input] = ['cwd', 'calledAs', 'input'].map((key) =>
+      wire instanceof Map ? wire.get(key) : undefined,
+    )
+    if (typeof cwd === 'string' && typeof calledAs === 'string' && input instanceof Map)
+      input.set('compiler', `${cwd}/${calledAs}`)
+    return COMPILE_REQUEST.read(wire, name)
+  },
+  write(request) {
+    const wire = COMPILE_REQUEST.write(request)
+    if (request.calledAs !== undefined) Reflect.deleteProperty(Object(wire['input']), 'compiler')
+    return wire
+  },
+}
+const CHECKED_REQUEST = checked(
+  REQUEST,
+  'calledAs',
+  ({ calledAs, input }) => calledAs === undefined || input.kind === 'tree',
+)
+
+export const [encodeCompileRequest, decodeCompileRequest] = frames.of(CHECKED_REQUEST, 'request')
+export const [encodeCompileReply, decodeCompileReply] = frames.of(COMPILE_REPLY, 'reply')
+
+export function encodeContentsHeader(header: ContentsHeader): Uint8Array {
+  return frames.encode(contentsHeader(header.bytes), header)
+}
+
+/** Decodes a contents header that announces at most `maxBytes`. */
+export function decodeContentsHeader(frame: Uint8Array, maxBytes: number): ContentsHeader {
+  return frames.decode(contentsHeader(maxBytes), frame, 'contents')
+}

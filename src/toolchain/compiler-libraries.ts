@@ -5,7 +5,7 @@ import { disk } from '../inputs/reads.ts'
 import { type LoaderComponents, loadedLibraries } from './loaded-libraries.ts'
 import type { CompilerStart } from './registry-entries.ts'
 import { areSamePrograms, type FileStamp, stampFile } from './toolchain-files.ts'
-import { askToIdentify, broken } from './toolchain-query.ts'
+import { askToIdentify, broken } from './toolchain-process.ts'
 
 const SHARED_LIBRARY = /\.(?:so|dylib|dll)\b/
 

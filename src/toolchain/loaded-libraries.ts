@@ -2,7 +2,7 @@ import { open, realpath } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { loaderOf } from './program-loader.ts'
 import type { ProbeComponents } from './toolchain-probe.ts'
-import { askToIdentify, broken } from './toolchain-query.ts'
+import { askToIdentify, broken } from './toolchain-process.ts'
 
 export type LoaderComponents = Omit<ProbeComponents, 'pathFolders'>
 

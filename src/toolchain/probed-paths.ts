@@ -6,8 +6,8 @@ import type { Observation } from '../inputs/dependencies.ts'
 import type { PathTable } from '../inputs/path-table.ts'
 import type { Reads } from '../inputs/reads.ts'
 import type { Access } from '../observer/observer-log.ts'
-import { plainPath } from './call-path.ts'
 import { isScratchPath } from './scratch-folder.ts'
+import { plainPath } from './toolchain-driver.ts'
 import type { QueryInit } from './toolchain-process.ts'
 
 /** What a driver found at one path while it answered a query. */

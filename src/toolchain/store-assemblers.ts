@@ -1,7 +1,6 @@
 import { basename, dirname } from 'node:path'
 import { disk } from '../inputs/reads.ts'
-import { pathFolders } from './program-folders.ts'
-import { findInPath } from './toolchain-driver.ts'
+import { findInPath, pathFolders } from './toolchain-driver.ts'
 
 /**
  * Remembers which assembler belongs to the compilers of a package store. Nix's gcc has none in its own directories, and

@@ -8,7 +8,7 @@ import type { PathTable } from '../inputs/path-table.ts'
 import { disk } from '../inputs/reads.ts'
 import { digestOfFile, type FileStamp } from './toolchain-files.ts'
 import type { ToolchainDependencies } from './toolchain-kind.ts'
-import { broken } from './toolchain-query.ts'
+import { broken } from './toolchain-process.ts'
 
 // The state of the file system that a toolchain's identity depends on, and whether it still holds.
 

@@ -1,10 +1,12 @@
-import { basename, dirname, join, resolve } from 'node:path'
+import { basename, delimiter, dirname, join, resolve, win32 } from 'node:path'
 import { isOurWrapper } from '../base/launcher/wrapper-record.ts'
 import { LINKS_MAX } from '../base/limits/limits.ts'
 import { isNormalPath } from '../base/paths/normal-path.ts'
-import { unnoted } from '../inputs/dependencies.ts'
+import { noting, unnoted } from '../inputs/dependencies.ts'
 import { disk } from '../inputs/reads.ts'
+import { Variables } from '../inputs/variables.ts'
 import { COMPILER_WRAPPERS } from './compiler-wrappers.ts'
+import type { Toolchain } from './toolchain.ts'
 
 /**
  * Resolves a compiler path to its driver. Follows symlinks and skips wrappers (such as ccache or our launcher) in
@@ -118,4 +120,63 @@ function leadsToWrapper(path: string): boolean {
 export function isBinary(path: string): boolean {
   const start = disk.isExecutable(path) ? disk.head(path, 2).toString('latin1') : ''
   return start.length === 2 && start !== '#!'
+}
+
+/** What determines where a driver finds its programs. */
+export type DriverLocation = Pick<Toolchain, 'driver' | 'assemblerFolder'>
+
+/** The PATH in which a driver finds the assembler when compiling for peers. Independent of the node's environment. */
+export function programFolders(
+  { driver, assemblerFolder }: DriverLocation,
+  platform: NodeJS.Platform = process.platform,
+): readonly string[] {
+  if (platform === 'win32') return [win32.dirname(driver)]
+  const usual = [dirname(driver), '/usr/local/bin', '/usr/bin', '/bin']
+  return assemblerFolder === undefined ? usual : [assemblerFolder, ...usual]
+}
+
+/** Splits a local call's PATH into absolute directories. An empty entry means `cwd`. */
+export function pathFolders(path: string | undefined, cwd: string): readonly string[] {
+  const isPosix = process.platform !== 'win32'
+  return (path ?? DEFAULT_PATH)
+    .split(delimiter)
+    .map((folder) => (isPosix && isNormalPath(folder) ? folder : resolve(cwd, folder)))
+}
+
+/** What the C library searches when PATH is not set. */
+const DEFAULT_PATH = '/bin:/usr/bin'
+
+/** Parses a driver's own search directories from its `-print-search-dirs` output, in order and not normalized. */
+export function driverFolders(printed: string, kind: 'programs' | 'libraries'): readonly string[] {
+  const line = new RegExp(`^${kind}: =(.*)$`, 'm').exec(printed)?.[1] ?? ''
+  return line.split(delimiter).filter((folder) => folder !== '')
+}
+
+/** Like `findInPath`, but where possible the answer depends on what the search finds, and not on the value of PATH. */
+export function findInCallPath(name: string, env: ReadonlyMap<string, string>, cwd: string): string | undefined {
+  const directories = process.platform === 'win32' ? [] : (Variables.unnoted(env).get('PATH')?.split(delimiter) ?? [])
+  const paths = directories.map((directory) => (directory === '' ? name : `${directory}/${name}`))
+  const path = unnoted(() => paths.find((each) => !isNormalPath(each) || disk.stat(each) !== undefined))
+  if (path === undefined || !isNormalPath(path) || !disk.isExecutable(path))
+    return findInPath(name, pathFolders(env.get('PATH'), cwd))
+  noting()?.add({ kind: 'first-in-path', path })
+  return path
+}
+
+/** The directories of a call's PATH that have this name, in order. It notes as little as `findInCallPath`. */
+export function directoriesWith(name: string, env: ReadonlyMap<string, string>, cwd: string): readonly string[] {
+  const has = (directory: string) => disk.exists(`${directory}/${name}`)
+  const found = unnoted(() => plainPath(env.get('PATH'))?.filter((each) => disk.stat(`${each}/${name}`) !== undefined))
+  if (found === undefined || !found.every(has)) return pathFolders(env.get('PATH'), cwd).filter(has)
+  noting()?.programs.set(
+    name,
+    found.map((directory) => `${directory}/${name}`),
+  )
+  return found
+}
+
+/** The directories of PATH, if a launcher and a driver would spell them all as the node does. */
+export function plainPath(path: string | undefined): readonly string[] | undefined {
+  const directories = process.platform === 'win32' ? undefined : path?.split(delimiter)
+  return directories?.every((directory) => isNormalPath(directory)) ? directories : undefined
 }

@@ -2,8 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import type { Sha256Hex } from '../base/data/digest.ts'
 import { inScratchFolder } from './scratch-folder.ts'
-import type { ToolchainProcesses } from './toolchain-process.ts'
-import { askToIdentify, broken } from './toolchain-query.ts'
+import { askToIdentify, broken, type ToolchainProcesses } from './toolchain-process.ts'
 
 /** A small test compile. Its files are in the working directory. */
 export interface ToolchainProbe {

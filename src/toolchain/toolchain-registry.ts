@@ -15,12 +15,10 @@ import {
 import { isOtherTool } from '../base/programs/tool-names.ts'
 import { noting } from '../inputs/dependencies.ts'
 import { PathTable } from '../inputs/path-table.ts'
-import { findInCallPath } from './call-path.ts'
 import { selectsOtherLibraries } from './compiler-libraries.ts'
 import { haveSameConfigFiles } from './config-folders.ts'
 import { SHELL_START_VARIABLE, startedByScript } from './forwarding-script.ts'
 import { originFolders } from './loaded-libraries.ts'
-import { pathFolders, programFolders } from './program-folders.ts'
 import type { ToolchainRegistryComponents, ToolchainRegistryInit } from './registry-components.ts'
 import type { CompilerStart, Identifying, Unidentified } from './registry-entries.ts'
 import { removeScratchFolders, scratchParent } from './scratch-folder.ts'
@@ -29,7 +27,14 @@ import { type AnyToolchain, hasFamily, type Toolchain, type ToolchainId } from '
 import { type KnownToolchain, readToolchainCache, writeToolchainCache } from './toolchain-cache.ts'
 import { areProof, stableIdentity, toolchainPathStates, watchContents } from './toolchain-dependencies.ts'
 import { discoverDrivers, searchFolders } from './toolchain-discovery.ts'
-import { findBehindWrappers, findDriver, isNameOf } from './toolchain-driver.ts'
+import {
+  findBehindWrappers,
+  findDriver,
+  findInCallPath,
+  isNameOf,
+  pathFolders,
+  programFolders,
+} from './toolchain-driver.ts'
 import { AsyncStatCache, areSamePrograms, areUnchanged, type FileStamp, stampFile } from './toolchain-files.ts'
 import type { ToolchainComponents, ToolchainDependencies } from './toolchain-kind.ts'
 import { toolchainProcesses } from './toolchain-process.ts'

@@ -7,14 +7,8 @@ import { TREE_ENTRIES_MAX } from '../base/limits/limits.ts'
 import { toolOf } from '../base/programs/tool-names.ts'
 import type { RequestedTree, RunnableToolchain } from '../contract/worker-rules.ts'
 import type { PathTable } from '../inputs/path-table.ts'
-import {
-  COMPILE_PROTOCOL,
-  type CompileRequest,
-  type TextInput,
-  type TreeInput,
-  type WorkerRefusal,
-} from '../protocols/compile.ts'
-import { decodeCompileRequest, encodeCompileReply } from '../protocols/compile-codec.ts'
+import type { CompileRequest, TextInput, TreeInput, WorkerRefusal } from '../protocols/compile.ts'
+import { COMPILE_PROTOCOL, decodeCompileRequest, encodeCompileReply } from '../protocols/compile.ts'
 import { compress, decompress } from '../protocols/compression.ts'
 import type { MeshSession } from '../protocols/mesh.ts'
 import { receiveBytes, sendBytes } from '../protocols/transfer.ts'

@@ -1,9 +1,14 @@
 import { withDeadline } from '../../base/async/deadline.ts'
 import { disposable } from '../../base/async/disposable.ts'
+import type { Clock } from '../../base/clock.ts'
 import {
   CACHE_FRAME_MAX_BYTES,
+  CACHE_HELD_BYTES,
+  CACHE_HELD_PER_PEER_BYTES,
   CACHE_REPLICAS_TOLERATED,
   CACHE_STORE_MS,
+  CACHE_STORES_PER_PEER_BYTES,
+  CACHE_STORES_WINDOW_MS,
   CACHE_TRANSFER_MAX_MS,
   CACHE_WAIT_MS,
 } from '../../base/limits/cache-limits.ts'
@@ -22,7 +27,6 @@ import type { ActionKey } from '../digest.ts'
 import { supersedes } from '../entry.ts'
 import { mayReplicate, openEntry, packOutputs, receiveOutputs, storeEntry, totalBytes } from './cache-entry.ts'
 import type { MeshCache, MeshCacheComponents } from './mesh-cache.ts'
-import { PeerQuotas } from './peer-quotas.ts'
 import { replicas } from './rendezvous.ts'
 import type { SentOutputs } from './sent-outputs.ts'
 import { isSigned } from './signatures.ts'
@@ -153,4 +157,47 @@ const NO_CLAIM = { kind: 'none' } as const
 
 function sendReply(session: MeshSession, reply: CacheReply, signal: AbortSignal): Promise<void> {
   return session.write(encodeCacheReply(reply), signal)
+}
+
+/** Limits the memory used by results in transit, and how much each peer may store, so that none can monopolize the disk. */
+class PeerQuotas {
+  readonly #clock: Pick<Clock, 'now'>
+  /** Only peers that currently hold memory. */
+  readonly #held = new Map<PeerId, number>()
+  /** For each connected peer, the bytes stored in the window that began at `since`. */
+  readonly #stored = new Map<PeerId, { bytes: number; since: number }>()
+  #totalHeld = 0
+
+  constructor({ clock }: { readonly clock: Pick<Clock, 'now'> }) {
+    this.#clock = clock
+  }
+
+  /** Reserves memory and returns a function to call once to release it, or undefined if a limit would be exceeded. */
+  toHold(peer: PeerId, bytes: number): (() => void) | undefined {
+    const held = this.#held.get(peer) ?? 0
+    if (held + bytes > CACHE_HELD_PER_PEER_BYTES || this.#totalHeld + bytes > CACHE_HELD_BYTES) return undefined
+    this.#add(peer, bytes)
+    return () => this.#add(peer, -bytes)
+  }
+
+  /** The same for a result that is to be stored. */
+  toStore(peer: PeerId, bytes: number): (() => void) | undefined {
+    const now = this.#clock.now()
+    const stored = this.#stored.getOrInsertComputed(peer, () => ({ bytes: 0, since: now }))
+    if (now - stored.since >= CACHE_STORES_WINDOW_MS) Object.assign(stored, { bytes: 0, since: now })
+    const release = stored.bytes + bytes > CACHE_STORES_PER_PEER_BYTES ? undefined : this.toHold(peer, bytes)
+    if (release !== undefined) stored.bytes += bytes
+    return release
+  }
+
+  drop(peer: PeerId): void {
+    this.#stored.delete(peer)
+  }
+
+  #add(peer: PeerId, bytes: number): void {
+    const held = (this.#held.get(peer) ?? 0) + bytes
+    this.#totalHeld += bytes
+    if (held === 0) this.#held.delete(peer)
+    else this.#held.set(peer, held)
+  }
 }

@@ -6,8 +6,7 @@ import { SavedState, type SavedStateComponents } from '../../base/state/saved-st
 import type { ActionKey } from '../digest.ts'
 import type { Storage } from '../sharing.ts'
 import type { RemoteCache, RemoteCacheComponents } from './remote-cache.ts'
-import { SERVER_VARIABLES, type StorageSettings } from './storage-choice.ts'
-import type { StorageFiles } from './storage-files.ts'
+import { SERVER_VARIABLES, type StorageFiles, type StorageSettings } from './storage-choice.ts'
 import { decodeUnsent, encodeUnsent, mergeUnsent, type UnsentUploads } from './unsent-uploads.ts'
 
 export interface StoragesComponents extends SavedStateComponents, Pick<RemoteCacheComponents, 'isMarked'> {

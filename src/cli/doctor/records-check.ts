@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { headOf } from '../../base/files/file-head.ts'
-import { ifThere } from '../../base/files/if-there.ts'
+import { headOf, ifThere } from '../../base/files/if-there.ts'
 import { damagedCopyOf, ifNewer } from '../../base/state/format-versions.ts'
 import {
   isRecordFailureList,

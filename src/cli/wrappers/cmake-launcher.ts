@@ -1,7 +1,6 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { ifThere } from '../../base/files/if-there.ts'
-import { namesIn } from '../../base/files/names-in.ts'
+import { ifThere, namesIn } from '../../base/files/if-there.ts'
 import { programName } from '../../base/programs/program-name.ts'
 import { isShellSafe } from './compilers-root.ts'
 import { findProgram } from './programs-in-path.ts'

@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, statSync } from 'node:fs'
 import { delimiter, join, resolve, sep } from 'node:path'
-import { namesIn } from '../../base/files/names-in.ts'
+import { namesIn } from '../../base/files/if-there.ts'
 import { pathWithoutMirrors } from '../../base/launcher/path-mirrors.ts'
 import { isBelow } from '../../base/paths/is-below.ts'
 import { programName } from '../../base/programs/program-name.ts'

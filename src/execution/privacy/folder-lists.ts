@@ -1,7 +1,6 @@
 import type { SQLInputValue } from 'node:sqlite'
 import { nulSeparated, type Row, type Tables } from '../../base/state/tables.ts'
-import { type MarkerFiles, withAncestors } from './marker.ts'
-import { MarkerSearch } from './marker-search.ts'
+import { type MarkerFiles, MarkerSearch, withAncestors } from './marker.ts'
 
 /** The directories that rows refer to in their column `folders`. Many rows share one list. */
 export function foldersOf(tables: Tables, rows: readonly Row[]): readonly string[] {

@@ -1,12 +1,14 @@
 import { lstatSync, realpathSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, sep } from 'node:path'
 import { FOLDERS_MAX, sharedPath } from '../../action/tree-files.ts'
-import { memoize } from '../../base/collections/memoize.ts'
+import { lruCache } from '../../base/collections/lru-cache.ts'
+import { lazy, memoize } from '../../base/collections/memoize.ts'
 import { nearest } from '../../base/data/nearest.ts'
 import { errnoOf } from '../../base/errors.ts'
-import { ifThere } from '../../base/files/if-there.ts'
-import { namesIn } from '../../base/files/names-in.ts'
+import { ifThere, namesIn } from '../../base/files/if-there.ts'
 import { DESTINATION_VARIABLES } from '../../base/launcher/build-variables.ts'
+import type { PathTable } from '../../inputs/path-table.ts'
+import type { TreeShipment } from '../remote/shipment.ts'
 
 /** Marks a directory and everything below it as local-only. Only its name counts, so no content can be misread. */
 export const MARKER_NAME = '.hybridgrid-local-only'
@@ -99,3 +101,51 @@ export function projectRoot(files: MarkerFiles, folder: string): string {
 
 const REPOSITORY_MARKS = ['.git', '.hg', '.svn', '.jj']
 const BUILD_FILES = ['Makefile', 'makefile', 'GNUmakefile', 'Makefile.in', 'CMakeLists.txt', 'meson.build']
+
+/**
+ * Looks for markers, cheaply enough for every call and every transfer. A marker is found as soon as it exists. Finding a
+ * misspelt one takes a listing. If the table has none, as for a directory that keeps changing, each instance makes one once.
+ */
+export class MarkerSearch {
+  readonly #files: MarkerFiles
+  readonly #hasMisspelt = lruCache<string, boolean>(FOLDERS_MAX)
+
+  constructor(files: MarkerFiles) {
+    this.#files = files
+  }
+
+  /** Whether a marker is directly in one of these directories. `lacked` tells what a scan has just checked. */
+  findsIn(folders: Iterable<string>, lacked?: TreeShipment['lacked']): boolean {
+    const isUnmarked = this.#files.beginSearch?.()
+    for (const folder of folders) {
+      if (lacked?.(folder, resemblesMarker) || isUnmarked?.(folder)) continue
+      if (this.#findsMarker(folder) || this.#findsMisspelt(folder)) return true
+    }
+    return false
+  }
+
+  #findsMarker(folder: string): boolean {
+    return markerPaths(folder).some((path) => this.#files.mayExist(path))
+  }
+
+  #findsMisspelt(folder: string): boolean {
+    if (this.#hasMisspelt.get(folder) === false) return false
+    const isFound = misspeltMarkers(this.#files, folder).length > 0
+    this.#hasMisspelt.set(folder, isFound)
+    return isFound
+  }
+}
+
+/** Uses the table's listings, without noting them. On Windows it has none. */
+export function listedMarkerFiles(table: Pick<PathTable, 'passes' | 'lacksAny'>): MarkerFiles {
+  const beginSearch = () => {
+    const pass = lazy(() => table.passes.begin())
+    return (folder: string) => table.lacksAny(folder, resemblesMarker, pass())
+  }
+  return sep === '/' ? { ...systemMarkerFiles, beginSearch } : systemMarkerFiles
+}
+
+const markerPaths = memoize(
+  (folder: string) => MARKER_NAMES.map((name) => folder + (folder.endsWith(sep) ? '' : sep) + name),
+  FOLDERS_MAX,
+)

@@ -15,8 +15,7 @@ import {
 } from './file-parts.ts'
 import { foldersOf, RepeatedRows } from './folder-lists.ts'
 import { type DeferredLookup, InputFolders, type RecordedInputFolders } from './input-folders.ts'
-import type { MarkerFiles } from './marker.ts'
-import { MarkerSearch } from './marker-search.ts'
+import { type MarkerFiles, MarkerSearch } from './marker.ts'
 import {
   insertOutput,
   lastRowAt,

@@ -2,8 +2,7 @@ import { join } from 'node:path'
 import { damagedCopyOf, FORMAT_VERSIONS } from '../../base/state/format-versions.ts'
 import { nulSeparated, type Tables } from '../../base/state/tables.ts'
 import { foldersOf, isRecentIn, RepeatedRows } from './folder-lists.ts'
-import { type MarkerFiles, withAncestors } from './marker.ts'
-import { MarkerSearch } from './marker-search.ts'
+import { type MarkerFiles, MarkerSearch, withAncestors } from './marker.ts'
 import { RecordFile, type RecordFileComponents, type RecordKind, recordsIn } from './record-file.ts'
 
 const KIND: RecordKind = {

@@ -1,8 +1,7 @@
 import { existsSync, lstatSync } from 'node:fs'
 import { basename, dirname, join, parse } from 'node:path'
 import { nearest } from '../../base/data/nearest.ts'
-import { ifThere } from '../../base/files/if-there.ts'
-import { namesIn } from '../../base/files/names-in.ts'
+import { ifThere, namesIn } from '../../base/files/if-there.ts'
 import { SettingsError } from './settings-error.ts'
 
 /** Notepad and TextEdit add these, and Explorer and Finder hide them. */

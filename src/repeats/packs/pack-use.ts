@@ -9,11 +9,11 @@ import { unnoted } from '../../inputs/dependencies.ts'
 import type { PathTable } from '../../inputs/path-table.ts'
 import { inside } from '../../inputs/routes.ts'
 import type { PeerId } from '../../protocols/mesh.ts'
-import { type LocalSectionComponents, localSection, statesOfPart } from './local-section.ts'
 import type { OptionSet } from './option-set.ts'
 import { idOf, type Pack, type Part } from './pack.ts'
 import type { Packs } from './packs.ts'
 import { otherFilesOf } from './part-paths.ts'
+import { type LocalSectionComponents, localSection, statesOfPart } from './write-part.ts'
 
 export type PackUseComponents = LocalSectionComponents & {
   readonly rules: Pick<ResultRules, 'allows' | 'trusts'>

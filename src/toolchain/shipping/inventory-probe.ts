@@ -1,7 +1,7 @@
 import { delimiter } from 'node:path'
 import type { CompilerRunner, RunResult } from '../../action/runner.ts'
 import { type Sha256Hex, sha256 } from '../../base/data/digest.ts'
-import { type DriverLocation, programFolders } from '../program-folders.ts'
+import { type DriverLocation, programFolders } from '../toolchain-driver.ts'
 import { type ProbeComponents, runProbe, type ToolchainProbe } from '../toolchain-probe.ts'
 import type { ToolchainInventory } from './inventory.ts'
 

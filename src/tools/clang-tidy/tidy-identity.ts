@@ -7,7 +7,7 @@ import type { ToolchainId } from '../../toolchain/toolchain.ts'
 import { isBinary } from '../../toolchain/toolchain-driver.ts'
 import { digestOfFile, stampFile } from '../../toolchain/toolchain-files.ts'
 import type { IdentifiedToolchain, ToolchainComponents, ToolchainKind } from '../../toolchain/toolchain-kind.ts'
-import { askToIdentify, broken } from '../../toolchain/toolchain-query.ts'
+import { askToIdentify, broken } from '../../toolchain/toolchain-process.ts'
 import { probesInC } from '../cc/toolchain/probes.ts'
 import { LLVM_LIBRARIES } from '../cc/toolchain/toolchain-parts.ts'
 

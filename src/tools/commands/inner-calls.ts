@@ -10,7 +10,7 @@ import type { LauncherConnection } from '../../execution/calls/launcher-connecti
 import type { Dependencies } from '../../inputs/dependencies.ts'
 import { type LocalAnswerComponents, type NotedPlan, planAgain } from '../../repeats/local-answer.ts'
 import { RecordWriter } from '../../repeats/record-writer.ts'
-import { pathFolders } from '../../toolchain/program-folders.ts'
+import { pathFolders } from '../../toolchain/toolchain-driver.ts'
 import { ASKS_ABOUT_STDIN } from './command-constants.ts'
 import { encodePathInput, MAY_HOLD_DATE, OF_THIS_MACHINE, type PathInput } from './inputs.ts'
 import { isSessionVariable } from './named-variables.ts'

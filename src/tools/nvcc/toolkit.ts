@@ -4,13 +4,12 @@ import { sha256 } from '../../base/data/digest.ts'
 import { hasText } from '../../base/files/has-text.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import { disk } from '../../inputs/reads.ts'
-import { pathFolders } from '../../toolchain/program-folders.ts'
 import type { AnyToolchain, ToolchainId } from '../../toolchain/toolchain.ts'
-import { findInPath, isBinary } from '../../toolchain/toolchain-driver.ts'
+import { findInPath, isBinary, pathFolders } from '../../toolchain/toolchain-driver.ts'
 import { digestOfFile, stampFile } from '../../toolchain/toolchain-files.ts'
 import type { IdentifiedToolchain, ToolchainComponents, ToolchainKind } from '../../toolchain/toolchain-kind.ts'
 import type { ToolchainProbe } from '../../toolchain/toolchain-probe.ts'
-import { askToIdentify, broken } from '../../toolchain/toolchain-query.ts'
+import { askToIdentify, broken } from '../../toolchain/toolchain-process.ts'
 
 /** The files besides nvcc that take part in a compile, relative to its directory in NVIDIA's layout. */
 const PARTS = {

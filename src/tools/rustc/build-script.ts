@@ -1,7 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { ifThere } from '../../base/files/if-there.ts'
-import { namesIn } from '../../base/files/names-in.ts'
+import { ifThere, namesIn } from '../../base/files/if-there.ts'
 import { PRINTED_MAX_BYTES } from '../../base/limits/limits.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import type { Reads } from '../../inputs/reads.ts'

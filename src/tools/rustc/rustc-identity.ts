@@ -11,7 +11,7 @@ import { isBinary } from '../../toolchain/toolchain-driver.ts'
 import { absentPart, digestOfFile, stampFile } from '../../toolchain/toolchain-files.ts'
 import type { IdentifiedToolchain, ToolchainComponents, ToolchainKind } from '../../toolchain/toolchain-kind.ts'
 import type { ToolchainProbe } from '../../toolchain/toolchain-probe.ts'
-import { askToIdentify, broken, outputOf } from '../../toolchain/toolchain-query.ts'
+import { askToIdentify, broken, outputOf } from '../../toolchain/toolchain-process.ts'
 
 const PROBE: ToolchainProbe = {
   input: 'probe.rs',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { NO_PATHS } from '../../../src/cache/inputs/input-paths.ts'
+import { NO_PATHS } from '../../../src/cache/inputs/input-check.ts'
 import { REQUEST, shipmentOf } from '../worker/worker-rig.ts'
 import { agentBench, COMPILE } from './agent-rig.ts'
 import { FakeLauncher } from './fake-launcher.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { serveLauncher } from '../../../src/agent/agent.ts'
-import { pathsIn } from '../../../src/cache/inputs/input-paths.ts'
+import { pathsIn } from '../../../src/cache/inputs/input-check.ts'
 import type { JobRecord } from '../../../src/execution/calls/job-log.ts'
 import type { ChildRequest, ChildResult } from '../../../src/execution/calls/launcher-connection.ts'
 import { SimClock } from '../../sim/clock.ts'

@@ -7,16 +7,18 @@ import {
   SOURCE_IN_REQUEST_MAX_BYTES,
   TREE_ENTRIES_MAX,
 } from '../../../src/base/limits/limits.ts'
-import type { CompileReply, CompileRequest, TreeInput } from '../../../src/protocols/compile.ts'
 import {
   CompileCodecError,
+  type CompileReply,
+  type CompileRequest,
   decodeCompileReply,
   decodeCompileRequest,
   decodeContentsHeader,
   encodeCompileReply,
   encodeCompileRequest,
   encodeContentsHeader,
-} from '../../../src/protocols/compile-codec.ts'
+  type TreeInput,
+} from '../../../src/protocols/compile.ts'
 import { decodeNumbers, encodeNumbers } from '../../../src/protocols/tree-entries.ts'
 import type { ToolchainId } from '../../../src/toolchain/toolchain.ts'
 import { seededBytes } from '../launcher/seeded-bytes.ts'

@@ -1,4 +1,4 @@
-import { NO_PATHS } from '../../../src/cache/inputs/input-paths.ts'
+import { NO_PATHS } from '../../../src/cache/inputs/input-check.ts'
 import type { PackedTree } from '../../../src/tools/cc/plans/tree-packer.ts'
 import { REQUEST, shipmentOf } from '../worker/worker-rig.ts'
 

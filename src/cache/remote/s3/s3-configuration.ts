@@ -2,7 +2,7 @@ import { devNull } from 'node:os'
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3'
 import { externalDataInterceptor, getProfileName, parseKnownFiles } from '@smithy/core/config'
 import { StorageError } from '../bucket.ts'
-import type { StorageFiles } from '../storage-files.ts'
+import type { StorageFiles } from '../storage-choice.ts'
 import { type Agents, type CertificateStores, httpAgents } from './http-agents.ts'
 import { isUnknownAuthority } from './s3-errors.ts'
 

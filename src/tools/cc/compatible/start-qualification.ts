@@ -1,18 +1,17 @@
 import { STORES } from '../../../action/shown-paths.ts'
 import { fields, text } from '../../../base/data/shape.ts'
+import { messageOf } from '../../../base/errors.ts'
 import { stateFile } from '../../../base/state/state-files.ts'
 import { environmentOf } from '../../../execution/calls/call.ts'
 import { disk } from '../../../inputs/reads.ts'
-import { pathFolders } from '../../../toolchain/program-folders.ts'
 import { Queries } from '../../../toolchain/queries.ts'
-import { findBehindWrappers, findInPath } from '../../../toolchain/toolchain-driver.ts'
+import { findBehindWrappers, findInPath, pathFolders } from '../../../toolchain/toolchain-driver.ts'
 import { toolchainProcessesUntil } from '../../../toolchain/toolchain-process.ts'
 import type { ToolchainRegistry } from '../../../toolchain/toolchain-registry.ts'
 import type { ClientHost } from '../../host.ts'
 import { Drivers } from '../toolchain/drivers.ts'
 import { llvmMajorOf } from '../toolchain/llvm-version.ts'
 import { driverQueries } from './driver-defaults.ts'
-import { earlyProbes } from './early-probes.ts'
 import type { ProbeListing, ProbeStatus } from './probe-listing.ts'
 import { type CompilerUse, type ProbeState, Qualifications } from './qualifications.ts'
 import { type CompatibleClient, probeRunner } from './run-probe.ts'
@@ -93,4 +92,42 @@ async function defaultCompilers(
       uses.push({ client: { toolchain, compiler: found.called, targetArgs: [], cwd, env }, language })
   }
   return uses
+}
+
+export interface EarlyProbesComponents extends Pick<ClientHost, 'clock' | 'log'> {
+  readonly qualifications: Pick<Qualifications, 'probeEarly' | 'recentUses'>
+  /** This machine's default compilers, if every build may use compatible ones. */
+  readonly defaultUses: () => Promise<readonly CompilerUse[]>
+  /** False while a build needs the cores, or nothing may be sent for this client. */
+  readonly mayProbe: (client: CompatibleClient) => boolean
+}
+
+/** Peers announce themselves every second, but their compilers seldom change. */
+const LOOK_MS = 1_000
+
+/**
+ * Probes peers' compilers between builds, one at a time, so that a build finds them qualified. Call the result when a peer
+ * joins or announces itself. It never rejects.
+ */
+export function earlyProbes(components: EarlyProbesComponents): () => Promise<void> {
+  const { clock, log } = components
+  let lookAt = Number.NEGATIVE_INFINITY
+  return async () => {
+    if (clock.now() < lookAt) return
+    lookAt = Number.POSITIVE_INFINITY
+    try {
+      while (await probeNext(components));
+    } catch (error) {
+      log.debug('compilers could not be probed between builds', { why: messageOf(error) })
+    }
+    lookAt = clock.now() + LOOK_MS
+  }
+}
+
+/** Runs the missing probe that a build is most likely to need. Resolves to false if there is none. */
+async function probeNext({ qualifications, defaultUses, mayProbe }: EarlyProbesComponents): Promise<boolean> {
+  const uses = [...qualifications.recentUses(), ...(await defaultUses())].filter(({ client }) => mayProbe(client))
+  for (const lto of ['none', 'full', 'thin'] as const)
+    for (const { client, language } of uses) if (await qualifications.probeEarly(client, { language, lto })) return true
+  return false
 }

@@ -13,8 +13,7 @@ import { map, optional } from '../../../protocols/schema.ts'
 import { isToolchainId } from '../../../toolchain/shipping/inventory.ts'
 import type { ToolchainId } from '../../../toolchain/toolchain.ts'
 import type { WorkerHost } from '../../host.ts'
-import { type BehaviourComponents, behaviourOf } from './behaviour.ts'
-import type { ToolchainDescription } from './equivalence.ts'
+import { type BehaviourComponents, behaviourOf, type ToolchainDescription } from './equivalence.ts'
 
 type ToolchainDescriptionsComponents = BehaviourComponents & Pick<WorkerHost, 'clock' | 'log' | 'mesh' | 'toolchains'>
 

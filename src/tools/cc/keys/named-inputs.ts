@@ -1,7 +1,7 @@
 import type { TreeFile } from '../../../action/input-tree.ts'
 import { absolutePath, isDevice } from '../../../base/paths/file-name.ts'
 import { amongDrives, isOnDrive } from '../../../base/paths/windows-path.ts'
-import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
+import type { InputPaths } from '../../../cache/inputs/input-check.ts'
 import type { FileEntry, FileState } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { DIRECTIVES } from '../includes/scan-directives.ts'

@@ -4,7 +4,7 @@ import { bytesOf } from '../../../base/data/content.ts'
 import type { SyncFiles } from '../../../base/files/sync-files.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import type { CompileResult } from '../../../cache/compile-result.ts'
-import { type InputPath, pathsIn } from '../../../cache/inputs/input-paths.ts'
+import { type InputPath, pathsIn } from '../../../cache/inputs/input-check.ts'
 import type { CompileInvocation } from '../calls/invocation.ts'
 
 /** The files that a call's own result says the compiler has read: in its dependency file, or its list of dependencies. */

@@ -9,8 +9,7 @@ import { hidesWarnings } from './hidden-warnings.ts'
 import { type ReadIncluded, withKeptPragmas } from './kept-pragmas.ts'
 import { GCC_MINDS_RAW_STRINGS, standsForSource } from './preprocess.ts'
 import { LLVM_KEEPS_FIRST_NAMES, mayRenameHeader } from './renamed-headers.ts'
-import { withSkippedBranches } from './skipped-branches.ts'
-import { lineStart, type Region, regionsOf } from './source-layout.ts'
+import { fileOf, lineStart, type Region, regionsOf } from './source-layout.ts'
 
 /** Preprocessed source that is ready to send, or the reason to compile locally. */
 export type ShippableText =
@@ -150,3 +149,36 @@ function withoutPredefined(bytes: Buffer, source: string): Uint8Array | undefine
 /** A line marker that enters a file. Only `stdc-predef.h`, which gcc includes implicitly, is expected. */
 const ENTERED_FILE = /^# \d+ ".*" 1\b/gm
 const DEFINITION = /^#(?:define|undef) .*\n/gm
+
+/**
+ * Adds a copy of each of the project's files to gcc's preprocessed source, inside `#if 0`. gcc drops the branches that are
+ * not taken, although a compile warns of nested comments, trigraphs, stray quotes and the like there. Each copy goes
+ * where its file begins, so that the two compress together. Undefined if a file is unreadable.
+ */
+function withSkippedBranches(text: Buffer, regions: readonly Region[], read: ReadIncluded): Buffer | undefined {
+  const pieces: Uint8Array[] = []
+  const seen = new Set<string>()
+  const source = regions[0]?.marker.replace(/^# \d+/, '# 1')
+  let copied = 0
+  for (const [at, region] of regions.entries()) {
+    const { marker, step, isWarnedOf } = region
+    const begins = step === 'enters' || (at > 0 && marker === source)
+    if (!begins || !isWarnedOf || seen.has(marker)) continue
+    seen.add(marker)
+    const start = text.indexOf(`${marker}\n`, copied, 'latin1')
+    const bytes = read(fileOf(region))
+    if (start < 0 || bytes === undefined) return undefined
+    if (CONTINUED_LINE.test(String.fromCharCode(...bytes.subarray(-3)))) return undefined
+    const end = start + marker.length + 1
+    const hasMark = BYTE_ORDER_MARK.equals(bytes.subarray(0, BYTE_ORDER_MARK.length))
+    const closing = Buffer.from(`\n\n#endif\n${marker.replace(/" 1(?=[ \d]*$)/, '"')}\n`, 'latin1')
+    pieces.push(text.subarray(copied, end), OPENING, bytes.subarray(hasMark ? BYTE_ORDER_MARK.length : 0), closing)
+    copied = end
+  }
+  return Buffer.concat([...pieces, text.subarray(copied)])
+}
+
+const BYTE_ORDER_MARK = Buffer.from('\ufeff')
+/** gcc warns of this only at the real end of a file. */
+const CONTINUED_LINE = /\\\r?\n?$/
+const OPENING = Buffer.from('#if 0\n')

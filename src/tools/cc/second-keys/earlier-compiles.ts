@@ -4,8 +4,7 @@ import type { ActionKey } from '../../../cache/digest.ts'
 import { isProjectHeader } from '../includes/system-headers.ts'
 import type { ActionDescription } from '../keys/action-key.ts'
 import { LEXED_MAX_BYTES } from './comments.ts'
-import { fileFacts } from './file-facts.ts'
-import type { Sources } from './source-digest.ts'
+import { fileFacts, type Sources } from './source-digest.ts'
 import type { SourceLines } from './source-lines.ts'
 
 /** A compile whose result has been stored. */

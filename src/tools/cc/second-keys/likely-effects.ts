@@ -6,10 +6,9 @@ import type { CompileResult } from '../../../cache/compile-result.ts'
 import type { Lookup } from '../../../cache/lookup.ts'
 import { locationOf, relocatedForm } from '../keys/project-location.ts'
 import type { ChangedFile, EarlierCompile } from './earlier-compiles.ts'
-import { fileFacts } from './file-facts.ts'
 import { type KeyedCompile, mayRecordLines } from './manifest.ts'
 import type { OpenedFile } from './read-text.ts'
-import type { Sources } from './source-digest.ts'
+import { fileFacts, type Sources } from './source-digest.ts'
 import type { SourceLines } from './source-lines.ts'
 
 /** A change has either altered code that is compiled, or moved it to other lines. */

@@ -1,6 +1,6 @@
 import { preprocessedFiles } from '../../../action/line-markers.ts'
 import { lineEnd } from './comments.ts'
-import type { FileFacts } from './file-facts.ts'
+import type { FileFacts } from './source-digest.ts'
 import type { SourceLines } from './source-lines.ts'
 import type { MacroLine } from './used-macros.ts'
 

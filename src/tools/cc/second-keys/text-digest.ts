@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto'
 import { BUILD_FILES_MAX, factsOf, type Rename } from '../../../action/tree-files.ts'
 import { getOrInsert, memoize } from '../../../base/collections/memoize.ts'
 import { type Sha256Hex, sha256 } from '../../../base/data/digest.ts'
-import { fileFacts } from './file-facts.ts'
 import { filesWithSilentBranches, hasUnclearCondition, repeatedLookups } from './hidden-effects.ts'
 import type { KeyRules } from './key-rules.ts'
 import {
@@ -13,7 +12,7 @@ import {
   type PrintedMacro,
   readText,
 } from './read-text.ts'
-import type { Sources } from './source-digest.ts'
+import { fileFacts, type Sources } from './source-digest.ts'
 import {
   bracketsIn,
   type CompiledLines,

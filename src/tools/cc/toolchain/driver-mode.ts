@@ -3,7 +3,7 @@ import { basename, delimiter, join } from 'node:path'
 import { inScratchFolder } from '../../../toolchain/scratch-folder.ts'
 import type { AnyToolchain } from '../../../toolchain/toolchain.ts'
 import type { ProbeComponents } from '../../../toolchain/toolchain-probe.ts'
-import { askToIdentify } from '../../../toolchain/toolchain-query.ts'
+import { askToIdentify } from '../../../toolchain/toolchain-process.ts'
 import { FAMILIES } from '../families/families.ts'
 import { driverCommands } from './driver-commands.ts'
 

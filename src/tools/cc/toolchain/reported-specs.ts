@@ -4,7 +4,7 @@ import { statStamp } from '../../../base/files/file-stamp.ts'
 import { isSettled } from '../../../base/files/settled.ts'
 import { inFolder } from '../../../base/paths/file-name.ts'
 import { disk } from '../../../inputs/reads.ts'
-import { driverFolders } from '../../../toolchain/program-folders.ts'
+import { driverFolders } from '../../../toolchain/toolchain-driver.ts'
 
 /** The specs files that one run of gcc's driver depended on. */
 export interface ReportedSpecs {

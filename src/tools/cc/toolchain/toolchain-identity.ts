@@ -6,7 +6,7 @@ import { type CompilerFamily, FAMILY_NAMES, type ToolchainId } from '../../../to
 import { isBinary } from '../../../toolchain/toolchain-driver.ts'
 import { absentPart, digestOfFile, stampFile } from '../../../toolchain/toolchain-files.ts'
 import type { IdentifiedToolchain, ToolchainComponents } from '../../../toolchain/toolchain-kind.ts'
-import { askToIdentify, broken } from '../../../toolchain/toolchain-query.ts'
+import { askToIdentify, broken } from '../../../toolchain/toolchain-process.ts'
 import { FAMILIES } from '../families/families.ts'
 import { hasDriverMarker } from './driver-marker.ts'
 import { askDriverMode } from './driver-mode.ts'

@@ -8,7 +8,7 @@ import {
   seenSomeFolder,
   unclear,
 } from '../../../base/files/path-states.ts'
-import type { InputPaths } from '../../../cache/inputs/input-paths.ts'
+import type { InputPaths } from '../../../cache/inputs/input-check.ts'
 import type { FileEntry, Folder } from '../../../inputs/entries.ts'
 import type { Reads } from '../../../inputs/reads.ts'
 import type { TargetDecision } from '../includes/default-search-path.ts'

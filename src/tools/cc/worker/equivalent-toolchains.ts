@@ -6,8 +6,7 @@ import type { PeerId } from '../../../protocols/mesh.ts'
 import type { KnownPeer, PeerTableListener } from '../../../scheduler/peers/peer-table.ts'
 import type { AnyToolchain, Toolchain, ToolchainId } from '../../../toolchain/toolchain.ts'
 import type { WorkerHost } from '../../host.ts'
-import type { BehaviourComponents } from '../equivalence/behaviour.ts'
-import { equivalenceArgsFor, versionLine } from '../equivalence/equivalence.ts'
+import { type BehaviourComponents, equivalenceArgsFor, versionLine } from '../equivalence/equivalence.ts'
 import type { ToolchainDescriptions } from '../equivalence/toolchain-descriptions.ts'
 
 export interface EquivalentToolchainsComponents

@@ -6,7 +6,7 @@ import type { FileEntry } from '../../../inputs/entries.ts'
 import type { PathTable } from '../../../inputs/path-table.ts'
 import { disk } from '../../../inputs/reads.ts'
 import { type Access, hasPath, isOfKernel, type ObserverLog } from '../../../observer/observer-log.ts'
-import { pathFolders } from '../../../toolchain/program-folders.ts'
+import { pathFolders } from '../../../toolchain/toolchain-driver.ts'
 import type { ListedInput } from '../input-lists.ts'
 import type { ObservedCommand } from './observed-command.ts'
 

@@ -8,8 +8,7 @@ import { systemClock as clock, drainEvents } from '../../../../src/base/clock.ts
 import { ROOT_OF_DRIVES, systemSyncFiles } from '../../../../src/base/files/system-sync-files.ts'
 import { momentOf } from '../../../../src/cache/cacheable.ts'
 import { FolderEvents } from '../../../../src/cache/inputs/folder-events.ts'
-import { InputCheck } from '../../../../src/cache/inputs/input-check.ts'
-import { pathsIn, withoutAbsentFolders } from '../../../../src/cache/inputs/input-paths.ts'
+import { InputCheck, pathsIn, withoutAbsentFolders } from '../../../../src/cache/inputs/input-check.ts'
 import { PathTable } from '../../../../src/inputs/path-table.ts'
 import { FolderWatcher, inotifyQueueMax } from '../../../../src/node/watch-folder.ts'
 

@@ -2,11 +2,15 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { preprocessedFiles } from '../../../../src/action/line-markers.ts'
 import { systemClock } from '../../../../src/base/clock.ts'
-import { NO_PATHS } from '../../../../src/cache/inputs/input-paths.ts'
+import { NO_PATHS } from '../../../../src/cache/inputs/input-check.ts'
 import { callOf } from '../../../../src/execution/calls/call.ts'
 import type { CalledWith } from '../../../../src/execution/calls/job-log.ts'
-import { MARKER_NAME, misspeltMarkers, resemblesMarker } from '../../../../src/execution/privacy/marker.ts'
-import { listedMarkerFiles } from '../../../../src/execution/privacy/marker-search.ts'
+import {
+  listedMarkerFiles,
+  MARKER_NAME,
+  misspeltMarkers,
+  resemblesMarker,
+} from '../../../../src/execution/privacy/marker.ts'
 import { Privacy } from '../../../../src/execution/privacy/privacy.ts'
 import { PathTable } from '../../../../src/inputs/path-table.ts'
 import { createCompileAhead } from '../../../../src/look-ahead/ahead/compile-ahead.ts'

@@ -2,7 +2,7 @@ import { type AgentComponents, serveLauncher } from '../../../../src/agent/agent
 import type { Clock } from '../../../../src/base/clock.ts'
 import { sha256 } from '../../../../src/base/data/digest.ts'
 import type { Random } from '../../../../src/base/random.ts'
-import { pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
+import { pathsIn } from '../../../../src/cache/inputs/input-check.ts'
 import { QuietTimes } from '../../../../src/cache/store/quiet-times.ts'
 import type { CheckComponents } from '../../../../src/execution/verification/components.ts'
 import { createVerification, type Verification } from '../../../../src/execution/verification/verification.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { NO_PATHS, pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
+import { NO_PATHS, pathsIn } from '../../../../src/cache/inputs/input-check.ts'
 import type { Candidate } from '../../../../src/look-ahead/speculation/candidate.ts'
 import { planGuess } from '../../../../src/look-ahead/speculation/early-compile.ts'
 import { IdleCores, type IdleCoresComponents } from '../../../../src/look-ahead/speculation/idle-cores.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { type AgentComponents, serveLauncher } from '../../../../src/agent/agent.ts'
 import { sha256 } from '../../../../src/base/data/digest.ts'
-import { NO_PATHS, pathsIn } from '../../../../src/cache/inputs/input-paths.ts'
+import { NO_PATHS, pathsIn } from '../../../../src/cache/inputs/input-check.ts'
 import type { EarlierBuilds } from '../../../../src/look-ahead/speculation/earlier-compiles.ts'
 import { Speculator } from '../../../../src/look-ahead/speculation/speculator.ts'
 import { Dispatcher } from '../../../../src/scheduler/placing/dispatcher.ts'

@@ -5,11 +5,11 @@ import { splitCommand } from '../../../../src/tools/clang-tidy/compilation-datab
 import { findingsOf } from '../../../../src/tools/clang-tidy/findings.ts'
 import {
   compileOf,
+  parseTidyCommand,
   requestArgs,
   requestedAction,
   type TidyAction,
 } from '../../../../src/tools/clang-tidy/tidy-action.ts'
-import { parseTidyCommand } from '../../../../src/tools/clang-tidy/tidy-command.ts'
 import { namesAnalyzerFiles, parseConfig } from '../../../../src/tools/clang-tidy/tidy-config.ts'
 import { decodeReport, encodeReport, reportOf } from '../../../../src/tools/clang-tidy/tidy-report.ts'
 import { seededBytes } from '../../launcher/seeded-bytes.ts'

@@ -3,8 +3,8 @@ import { test } from 'node:test'
 import { baseName, isDevice, withSuffix } from '../../../../../src/base/paths/file-name.ts'
 import { isCompilerName } from '../../../../../src/cli/wrappers/compiler-commands.ts'
 import { environmentOf } from '../../../../../src/execution/calls/call.ts'
-import { programFolders } from '../../../../../src/toolchain/program-folders.ts'
 import { searchFolders } from '../../../../../src/toolchain/toolchain-discovery.ts'
+import { programFolders } from '../../../../../src/toolchain/toolchain-driver.ts'
 import { isConfigureTest } from '../../../../../src/tools/cc/calls/configure-test.ts'
 
 test('compilers are looked for in the folders of a PATH with drives, and where installers put them', () => {

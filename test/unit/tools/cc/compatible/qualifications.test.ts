@@ -8,15 +8,15 @@ import { silentLog } from '../../../../../src/base/log.ts'
 import type { AnnouncedToolchain } from '../../../../../src/protocols/announcement.ts'
 import type { PeerId } from '../../../../../src/protocols/mesh.ts'
 import type { ToolchainId } from '../../../../../src/toolchain/toolchain.ts'
-import { earlyProbes } from '../../../../../src/tools/cc/compatible/early-probes.ts'
 import type { CompileNeeds } from '../../../../../src/tools/cc/compatible/options.ts'
-import type { CompilerUse } from '../../../../../src/tools/cc/compatible/qualifications.ts'
 import {
+  type CompilerUse,
   PROBE_AWAITED_MS,
   PROBES_AT_ONCE,
   Qualifications,
 } from '../../../../../src/tools/cc/compatible/qualifications.ts'
 import type { CompatibleClient, Probe, ProbeFailure } from '../../../../../src/tools/cc/compatible/run-probe.ts'
+import { earlyProbes } from '../../../../../src/tools/cc/compatible/start-qualification.ts'
 import { llvmMajorOf } from '../../../../../src/tools/cc/toolchain/llvm-version.ts'
 import { SimClock } from '../../../../sim/clock.ts'
 import { announcementOf } from '../../../scheduler/peers/announcements.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { treeRoot } from '../../../../../src/tools/cc/keys/tree-root.ts'
+import { treeRoot } from '../../../../../src/tools/cc/keys/movable.ts'
 import { belowRoot } from '../../../../../src/tools/shared/path-map.ts'
 import { treeFile } from '../../../cache/actions.ts'
 

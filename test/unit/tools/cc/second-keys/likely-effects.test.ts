@@ -4,8 +4,8 @@ import { sha256 } from '../../../../../src/base/data/digest.ts'
 import type { ActionKey } from '../../../../../src/cache/digest.ts'
 import type { ActionDescription } from '../../../../../src/tools/cc/keys/action-key.ts'
 import { EarlierCompiles } from '../../../../../src/tools/cc/second-keys/earlier-compiles.ts'
-import { fileFacts } from '../../../../../src/tools/cc/second-keys/file-facts.ts'
 import { LikelyEffects } from '../../../../../src/tools/cc/second-keys/likely-effects.ts'
+import { fileFacts } from '../../../../../src/tools/cc/second-keys/source-digest.ts'
 
 /** The one change between two versions of a source and its header, of which the node has read and compiled the first. */
 function changeBetween(before: readonly string[], after: readonly string[]) {

@@ -10,7 +10,7 @@ import { INPUTS_HELD_MAX_BYTES, SOURCE_IN_REQUEST_MAX_BYTES } from '../../../../
 import { silentLog } from '../../../../../src/base/log.ts'
 import { createRemoteCompile } from '../../../../../src/execution/remote/remote-compile.ts'
 import type { ProjectShipment } from '../../../../../src/execution/remote/shipment.ts'
-import { decodeCompileReply } from '../../../../../src/protocols/compile-codec.ts'
+import { decodeCompileReply } from '../../../../../src/protocols/compile.ts'
 import { compress } from '../../../../../src/protocols/compression.ts'
 import type { PeerId } from '../../../../../src/protocols/mesh.ts'
 import { encodeProgramRequest, PROGRAM_PROTOCOL, type ProgramRequest } from '../../../../../src/protocols/program.ts'
