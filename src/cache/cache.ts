@@ -1,7 +1,7 @@
 import type { ActionResults } from './action-result.ts'
 import { DiskResults } from './action-results.ts'
 import { CallRecords } from './call-records.ts'
-import { type BlobStore, DiskBlobs } from './store/blob-store.ts'
+import { BlobStore } from './store/blob-store.ts'
 import { CacheFiles, type CacheFilesComponents, type CacheFilesInit } from './store/cache-files.ts'
 import { CacheMaintenanceTasks, type MaintenanceTask } from './store/cache-maintenance.ts'
 
@@ -37,7 +37,7 @@ export type Cache = ReturnType<typeof createCache>
 /** Creates the cache for a directory, which only one node may use at a time. */
 export function createCache(components: CacheComponents, init: CacheFilesInit) {
   const files = new CacheFiles(components, init)
-  const blobs = new DiskBlobs({ files }, init)
+  const blobs = new BlobStore({ files }, init)
   const results = new DiskResults({ files, blobs })
   const maintenance = new CacheMaintenanceTasks({
     files,
@@ -46,7 +46,7 @@ export function createCache(components: CacheComponents, init: CacheFilesInit) {
     verify: async (file) => file.area === 'records' || (file.area === 'blobs' ? blobs : results).verify(file),
   })
   return {
-    blobs: blobs as BlobStore & Pick<DiskBlobs, 'readPacked' | 'writePacked'>,
+    blobs: blobs as BlobStore & Pick<BlobStore, 'readPacked' | 'writePacked'>,
     results: results as ActionResults,
     records: new CallRecords({ files, results }),
     /** All results, including those that the rules refuse, or only those used after a time. */

@@ -2,12 +2,12 @@ import { disposable } from '../base/async/disposable.ts'
 import type { ActionResult } from './action-result.ts'
 import { type LocalStore, openEntry, packOutputs, storeEntry, totalBytes, unpackOutputs } from './mesh/cache-entry.ts'
 import { type EntryChecks, type PortableEntry, type Rejection, whyRejected } from './portable-entry.ts'
-import type { DiskBlobs } from './store/blob-store.ts'
+import type { BlobStore } from './store/blob-store.ts'
 
 // Many results at once, as in an archive or a peer's reply. Other threads do the work on their outputs. Whatever fails
 // there is tried again on the main thread, which finds out why.
 
-export type BatchStore = LocalStore & { readonly blobs: Pick<DiskBlobs, 'readPacked' | 'writePacked'> }
+export type BatchStore = LocalStore & { readonly blobs: Pick<BlobStore, 'readPacked' | 'writePacked'> }
 
 /** `unwritten`: the disk is full. */
 export type StoreOutcome = 'stored' | 'unwritten' | Rejection

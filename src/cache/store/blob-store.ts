@@ -25,42 +25,6 @@ const threads = new ThreadPool<typeof tasks>({
   idleTimeout: 2_000,
 })
 
-/** A content-addressed store on disk. Contents are verified before use, and corrupt blobs are reported as missing. */
-export interface BlobStore {
-  /** The absolute directory that the paths from `file` are relative to. */
-  readonly folder: string
-  /** Checks only the index, so `read` and `file` may still find the blob corrupt. */
-  has(digest: BlobDigest): boolean
-  /** Resolves to undefined if the blob is missing or corrupt. A corrupt blob is dropped. */
-  read(digest: BlobDigest): Promise<Uint8Array | undefined>
-  /**
-   * Stores bytes under a digest that the caller has just computed. Resolves to false if that fails, as on a full disk;
-   * never rejects. `lasting: 'recent'` also caches them in memory, for blobs that will be read soon.
-   */
-  write(digest: BlobDigest, bytes: Uint8Array, lasting?: 'recent'): Promise<boolean>
-  /**
-   * The blob's read-only file, relative to `folder`, which exists as long as the blob is held. Undefined if it is
-   * missing or corrupt; a corrupt blob is dropped. It is verified once per node run, and again if its stamp changes.
-   */
-  file(digest: BlobDigest): string | undefined
-  /**
-   * The blob's file and checksum, for readers that verify it themselves. The file exists as long as the blob is held.
-   * A `crc` that was computed together with the digest saves reading the file.
-   */
-  checkable(digest: BlobDigest, crc?: number): CheckableFile | undefined
-  /**
-   * The blob, without reading it. Undefined unless it was `checkable` in this run of the node and is unchanged since, and
-   * for one that is so large that a few others could evict it.
-   */
-  content(digest: BlobDigest): StoredContent | undefined
-  /** Verifies a blob that a reader found corrupt, and drops it if so. */
-  recheck(digest: BlobDigest): void
-  /** Removes a blob, unless it is held. */
-  discard(digest: BlobDigest): void
-  /** Protects blobs, even unwritten ones, from eviction until released. Held blobs may exceed the size limit. */
-  hold(digests: Iterable<BlobDigest>): () => void
-}
-
 type Output = Pick<ActionOutput, 'digest' | 'bytes'>
 
 /** A file and the expected checksum of its content. */
@@ -74,11 +38,12 @@ export interface CheckableFile {
 /** A larger share of the cache might be evicted before its job has ended. */
 const UNHELD_SHARE_MAX = 1 / 32
 
-/** Blobs stored on disk. */
-export class DiskBlobs implements BlobStore {
+/** A content-addressed store on disk. Contents are verified before use, and corrupt blobs are reported as missing. */
+export class BlobStore {
   readonly #files: CacheFiles
   readonly #recent = new RecentBlobs({ maxBytes: BLOBS_RECENT_MAX_BYTES, blobMaxBytes: BLOB_RECENT_MAX_BYTES })
   readonly #handedOut = new WeakSet<CacheFile>()
+  /** The absolute directory that the paths from `file` are relative to. */
   readonly folder: string
 
   constructor({ files }: { readonly files: CacheFiles }, { folder }: CacheFilesInit) {
@@ -86,10 +51,12 @@ export class DiskBlobs implements BlobStore {
     this.folder = `${folder}/blobs`
   }
 
+  /** Checks only the index, so `read` and `file` may still find the blob corrupt. */
   has(digest: BlobDigest): boolean {
     return this.#files.get('blobs', digest) !== undefined
   }
 
+  /** Resolves to undefined if the blob is missing or corrupt. A corrupt blob is dropped. */
   async read(digest: BlobDigest): Promise<Uint8Array | undefined> {
     const file = this.#files.getAndUse('blobs', digest)
     if (file === undefined) return undefined
@@ -101,6 +68,10 @@ export class DiskBlobs implements BlobStore {
     return bytes
   }
 
+  /**
+   * Stores bytes under a digest that the caller has just computed. Resolves to false if that fails, as on a full disk;
+   * never rejects. `lasting: 'recent'` also caches them in memory, for blobs that will be read soon.
+   */
   async write(digest: BlobDigest, bytes: Uint8Array, lasting?: 'recent'): Promise<boolean> {
     const written = await this.#files.write('blobs', digest, bytes)
     if (written && lasting === 'recent') this.#recent.add(digest, bytes)
@@ -148,6 +119,10 @@ export class DiskBlobs implements BlobStore {
     return threads.run('pack', batch).finally(release)
   }
 
+  /**
+   * The blob's read-only file, relative to `folder`, which exists as long as the blob is held. Undefined if it is
+   * missing or corrupt; a corrupt blob is dropped. It is verified once per node run, and again if its stamp changes.
+   */
   file(digest: BlobDigest): string | undefined {
     const file = this.#files.getAndUse('blobs', digest)
     if (file === undefined) return undefined
@@ -155,6 +130,10 @@ export class DiskBlobs implements BlobStore {
     return pathOf('blobs', digest).slice('blobs/'.length)
   }
 
+  /**
+   * The blob's file and checksum, for readers that verify it themselves. The file exists as long as the blob is held.
+   * A `crc` that was computed together with the digest saves reading the file.
+   */
   checkable(digest: BlobDigest, known?: number): CheckableFile | undefined {
     const file = this.#files.getAndUse('blobs', digest)
     if (file === undefined) return undefined
@@ -165,6 +144,10 @@ export class DiskBlobs implements BlobStore {
     return file.crc32 === undefined ? undefined : { path: this.#files.pathOf(file), crc32: file.crc32 }
   }
 
+  /**
+   * The blob, without reading it. Undefined unless it was `checkable` in this run of the node and is unchanged since, and
+   * for one that is so large that a few others could evict it.
+   */
   content(digest: BlobDigest): StoredContent | undefined {
     const known = this.#files.get('blobs', digest)
     if (known === undefined || !this.#handedOut.has(known)) return undefined
@@ -180,6 +163,7 @@ export class DiskBlobs implements BlobStore {
     return file && { length: known.bytes, digest, file, read }
   }
 
+  /** Verifies a blob that a reader found corrupt, and drops it if so. */
   recheck(digest: BlobDigest): void {
     const file = this.#files.get('blobs', digest)
     if (file === undefined) return
@@ -187,11 +171,13 @@ export class DiskBlobs implements BlobStore {
     else void this.#read(file)
   }
 
+  /** Removes a blob, unless it is held. */
   discard(digest: BlobDigest): void {
     const file = this.#files.get('blobs', digest)
     if (file !== undefined && !this.#files.index.isHeld(digest)) this.#files.discard(file)
   }
 
+  /** Protects blobs, even unwritten ones, from eviction until released. Held blobs may exceed the size limit. */
   hold(digests: Iterable<BlobDigest>): () => void {
     return this.#files.hold(digests)
   }

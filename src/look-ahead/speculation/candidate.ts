@@ -8,7 +8,6 @@ import type { ServingComponents } from '../../execution/serving/components.ts'
 import type { DispatchJob } from '../../scheduler/placing/dispatcher.ts'
 import type { CompileSize } from '../../scheduler/placing/job-costs.ts'
 import type { Prediction } from './forecast.ts'
-import type { Guesses } from './guesses.ts'
 import type { SeenCall } from './listings.ts'
 
 export type Seen = SeenCall & { readonly job: Job<Planned> }
@@ -60,7 +59,7 @@ export function helloOf({ like, cwd, words }: Prediction<Seen>): LauncherHello {
 
 /** The predicted calls of one build. One is open as long as it has been neither asked for nor guessed. */
 export class Candidates {
-  readonly #guesses: Pick<Guesses, 'has'>
+  readonly #guesses: Pick<ReadonlySet<string>, 'has'>
   /** The outputs that the build has asked for. */
   readonly asked = new Set<string>()
   /** By output. */
@@ -74,7 +73,7 @@ export class Candidates {
   /** Whether the build files list more compiles than are predicted at a time. */
   hasMore = false
 
-  constructor(guesses: Pick<Guesses, 'has'>) {
+  constructor(guesses: Pick<ReadonlySet<string>, 'has'>) {
     this.#guesses = guesses
   }
 

@@ -18,15 +18,9 @@ import type { ParsedCompile } from '../plans/parsed-compile.ts'
 import type { Task } from './after-edits.ts'
 import type { IncrementalComponents } from './components.ts'
 import { PaddedSource } from './padded-source.ts'
-import {
-  type CompileRun,
-  isComplete,
-  type PausedCommand,
-  pausedCommandOf,
-  redirectedCompile,
-  takeOutputs,
-} from './paused-command.ts'
+import { type PausedCommand, pausedCommandOf } from './paused-command.ts'
 import { PausedCompiler } from './paused-compiler.ts'
+import { type CompileRun, isComplete, redirectedCompile, takeOutputs } from './redirected-compile.ts'
 
 /** A compiler that pauses sooner is not worth its memory. */
 const SAVED_MIN_MS = 20

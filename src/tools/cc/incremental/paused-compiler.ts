@@ -7,7 +7,7 @@ import { momentOf } from '../../../cache/cacheable.ts'
 import type { InputCheckComponents, InputPaths } from '../../../cache/inputs/input-check.ts'
 import { InputCheck, joinPaths, NO_PATHS, pathsIn } from '../../../cache/inputs/input-check.ts'
 import type { PaddedSource } from './padded-source.ts'
-import { type CompileRun, type RedirectedCompile, takeOutputs } from './paused-command.ts'
+import { type CompileRun, type RedirectedCompile, takeOutputs } from './redirected-compile.ts'
 
 /** Mirrored in pause.c. */
 const COMMANDS = { start: 's', startWithChecksum: 'c', resume: 'r', cancel: 'x' } as const
