@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { USER } from './base-systems.ts'
 import type { Machine } from './machine.ts'
+import { PROGRAM } from './nodes.ts'
 import { PassedOver, PROFILES, SOURCE } from './prepare.ts'
 import { type EndedProcess, endedProcesses, totalSeconds } from './process-accounting.ts'
 import type { Trial } from './trial.ts'
@@ -35,6 +36,11 @@ export interface BuildInit {
 
 /** Every build runs here, because paths end up in what it makes. */
 export const TREE = '/build/source'
+/** Stands in for debian/rules. Only builds with hybridgrid have HG_HOME. */
+const TYPED_MAKE = `#!/bin/bash
+PATH=$PATH:${PROGRAM}/bin
+[ -z "$HG_HOME" ] || eval "$(hg shell-init)"
+make -f debian/rules "$@"`
 const BUILD_MAX_MS = 3_600_000
 const CPU_CHECK_MS = 2_000
 
@@ -51,20 +57,24 @@ export async function buildPackage(machine: Machine, trial: Trial, init: BuildIn
 /** The same without reading what it made. */
 export async function runBuild(machine: Machine, trial: Trial, init: BuildInit): Promise<BuildRun> {
   const { asUser, part } = trial
+  const isTyped = trial.shellInit && !part
   const { log, under, cpuMaxSeconds = Number.POSITIVE_INFINITY } = init
   const own = asUser ? `chown -hR ${USER.name}: /fresh` : 'true'
   // The last tree is moved away whole. To a node, files that vanish and return are edits, which it would compile ahead.
   const replace = 'if [ -e /build ]; then mv /build "$(mktemp -u /build.XXXXXX)"; fi; mv /fresh /build'
   await machine.mustRun(`mkdir /fresh; cp -a ${SOURCE} /fresh/source; ${own}; ${replace}`)
 
+  if (isTyped)
+    await machine.mustRun('echo "$SCRIPT" >/build/rules; chmod +x /build/rules', { env: { SCRIPT: TYPED_MAKE } })
+  const rules = isTyped ? '--rules-file=/build/rules' : ''
   const command = part
     ? 'sh -ec "$COMMAND"'
-    : 'dpkg-buildpackage --build=any --no-sign --no-check-builddeps --no-pre-clean'
+    : `dpkg-buildpackage --build=any --no-sign --no-check-builddeps --no-pre-clean ${rules}`
   const env = { ...environmentOf(trial), ...under?.env }
   const start = machine.accounting().length
   const cpuBefore = machine.cpuSeconds()
   const processes = () => endedProcesses(machine.accounting(), start)
-  const build = machine.spawn(`exec ${under?.command ?? ''} ${command}`, {
+  const build = machine.spawn(`exec ${isTyped ? '' : (under?.command ?? '')} ${command}`, {
     asUser,
     cwd: TREE,
     env,

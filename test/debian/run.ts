@@ -33,6 +33,7 @@ const { values, positionals: names } = parseArgs({
     'prepare-only': { type: 'boolean', default: false },
     chosen: { type: 'boolean', default: false },
     'no-namespaces': { type: 'boolean', default: false },
+    'shell-init': { type: 'boolean', default: false },
     again: { type: 'boolean', default: false },
     keep: { type: 'boolean', default: false },
   },
@@ -106,7 +107,8 @@ async function runTrials(trials: readonly Trial[], wanted: number): Promise<read
       const drawn = waiting.next().value
       if (drawn === undefined) return
       // Such a worker cannot run a shipped compiler.
-      const trial = values['no-namespaces'] ? { ...drawn, noNamespaces: true, bareWorker: false } : drawn
+      const restricted = values['no-namespaces'] && { noNamespaces: true, bareWorker: false }
+      const trial = { ...drawn, ...restricted, ...(values['shell-init'] && { shellInit: true }) }
       taken += 1
       const stored = values.again || (names.length > 0 && !values.alone) ? undefined : storedResult(trial)
       const result = stored ?? (performance.now() < lastStart ? await runTrial(trial) : undefined)

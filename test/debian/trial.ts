@@ -14,6 +14,8 @@ export interface Conditions {
   readonly bareWorker: boolean
   /** Whether the worker is restricted as in a container, so that it gets preprocessed source. */
   readonly noNamespaces?: boolean
+  /** Whether `make` is typed into a shell with `hg shell-init`, in place of `hgbuild dpkg-buildpackage`. */
+  readonly shellInit?: boolean
 }
 
 /** A source package, and how it is built. */
@@ -71,7 +73,7 @@ export function drawTrial(seed: number, name: string): Trial {
 
 /** `trixie, gcc, LTO, -j4, user, bare worker` */
 export function describeConditions(conditions: Conditions): string {
-  const { suite, compiler, lto, jobs, asUser, bareWorker, noNamespaces } = conditions
-  const worker = [bareWorker && 'bare worker', noNamespaces && 'no namespaces']
+  const { suite, compiler, lto, jobs, asUser, bareWorker, noNamespaces, shellInit } = conditions
+  const worker = [bareWorker && 'bare worker', noNamespaces && 'no namespaces', shellInit && 'shell-init']
   return [suite, compiler, lto && 'LTO', `-j${jobs}`, asUser ? 'user' : 'root', ...worker].filter(Boolean).join(', ')
 }
