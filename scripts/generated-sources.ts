@@ -27,13 +27,13 @@ export function generatedSources(): Readonly<Record<string, string>> {
   const extensions = JSON.stringify(Object.values(TOOLS).flatMap((tool) => tool.guessedExtensions ?? []))
   return {
     'src/base/programs/tool-programs.ts': `// ${NOTICE}\n// biome-ignore format: generated\nexport const TOOL_PROGRAMS = {\n${rows}}\n// biome-ignore format: generated\nexport const GUESSED_EXTENSIONS = new Set(${extensions})\n`,
-    'src/launcher/constants.h': header('HG_CONSTANTS_H', constants()),
-    'src/tools/commands/native/command-constants.h': header('HG_COMMAND_CONSTANTS_H', commandConstants()),
+    'src/launcher/constants.h': header(constants()),
+    'src/tools/commands/native/command-constants.h': header(commandConstants()),
   }
 }
 
-function header(guard: string, definitions: string): string {
-  return `/* ${NOTICE} */\n#ifndef ${guard}\n#define ${guard}\n\n${definitions}\n#endif\n`
+function header(definitions: string): string {
+  return `/* ${NOTICE} */\n#pragma once\n\n${definitions}`
 }
 
 function commandConstants(): string {

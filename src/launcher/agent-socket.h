@@ -1,6 +1,5 @@
 /* The launcher's connection to the agent. */
-#ifndef HG_AGENT_SOCKET_H
-#define HG_AGENT_SOCKET_H
+#pragma once
 
 #include "call.h"
 #include "platform.h"
@@ -82,5 +81,3 @@ extern char **environ;
 
 /* Sends one query on a connection of its own. Returns the JSON of the answer, or NULL if there is none. */
 const char *ask_agent(const char *query, const char *json);
-
-#endif

@@ -1,6 +1,5 @@
 /* Parses the launcher's command line. */
-#ifndef HG_CALL_H
-#define HG_CALL_H
+#pragma once
 
 #include "platform.h"
 
@@ -43,5 +42,3 @@ char **node_arguments(const struct call *call, char **argv);
 
 /* Execs `node dist/hgbuild.js` with these arguments. Returns only if they are NULL, or Node or hgbuild.js is missing. */
 void exec_node(char **args);
-
-#endif

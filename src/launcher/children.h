@@ -1,6 +1,5 @@
 /* Child processes run for the agent, with the user's terminal and permissions. Their output is captured on request. */
-#ifndef HG_CHILDREN_H
-#define HG_CHILDREN_H
+#pragma once
 
 #include "platform.h"
 
@@ -71,5 +70,3 @@ void adopt_orphans(bool yes);
 
 /* Kills all children and waits for them. */
 void kill_children(void);
-
-#endif

@@ -1,6 +1,5 @@
 /* Executes the agent's commands. */
-#ifndef HG_COMMANDS_H
-#define HG_COMMANDS_H
+#pragma once
 
 #include "children.h"
 #include "constants.h"
@@ -33,5 +32,3 @@ bool send_failure(enum operation operation, int error, uint32_t run);
 
 /* Whether the agent has just told this launcher to try its records again. */
 bool is_sent_back(void);
-
-#endif

@@ -1,6 +1,5 @@
 /* Recognizes compilers by name. Mirrored in src/base/programs/compiler-name.ts. */
-#ifndef HG_COMPILER_NAME_H
-#define HG_COMPILER_NAME_H
+#pragma once
 
 #include "platform.h"
 
@@ -27,5 +26,3 @@ bool has_target_triple(const char *arg);
 
 /* Whether a driver's relative path may show in its outputs: with -no-canonical-prefixes, which a response file may hold. */
 bool may_stay_relative(char *const *argv);
-
-#endif

@@ -1,6 +1,5 @@
 /* Helpers for descriptors that children do not inherit and that never take the number of a closed standard stream. */
-#ifndef HG_DESCRIPTORS_H
-#define HG_DESCRIPTORS_H
+#pragma once
 
 #include "platform.h"
 
@@ -21,5 +20,3 @@ bool write_all(int fd, const void *bytes, size_t count);
 
 /* The contents of a small /proc or /sys file, or "" if it is missing. Valid until the next call. */
 const char *system_text(const char *path);
-
-#endif

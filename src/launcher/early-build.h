@@ -1,6 +1,5 @@
 /* Supervises a build that has started without a node, and starts one when a call needs it. Overview: docs/development/build-start.md */
-#ifndef HG_EARLY_BUILD_H
-#define HG_EARLY_BUILD_H
+#pragma once
 
 #include "children.h"
 #include "saved-build.h"
@@ -21,5 +20,3 @@ const char *early_summary(int64_t elapsed_ms);
  * is connected.
  */
 bool await_node_in_background(void);
-
-#endif

@@ -6,8 +6,7 @@
  * left to finish, and its end is the end of the call. As in a shell, 126 means that the compiler cannot be run, and 127
  * that it does not exist. Signals that were ignored at the launcher's start stay ignored, also in its children.
  */
-#ifndef HG_ENDING_H
-#define HG_ENDING_H
+#pragma once
 
 #include "fallback.h"
 #include "call.h"
@@ -37,5 +36,3 @@ _Noreturn void exit_with_status(int wait_status);
 
 /* Sets the command that runs in place of the compiler if the agent is lost. */
 void replace_fallback(char **argv);
-
-#endif

@@ -1,6 +1,5 @@
 /* What a launcher does on every platform before the real compiler takes over. */
-#ifndef HG_FALLBACK_H
-#define HG_FALLBACK_H
+#pragma once
 
 #include "call.h"
 
@@ -14,5 +13,3 @@ void prepare_fallback(const struct call *call, enum fallback_reason why);
 
 /* Queries and piped compiles need no slot: they could deadlock waiting for the compiler that feeds them. */
 bool needs_no_slot(char *const *args);
-
-#endif

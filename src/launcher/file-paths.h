@@ -1,6 +1,5 @@
 /* What files.c needs of the operating system. Functions that return an `int` give 0 or an errno. */
-#ifndef HG_FILE_PATHS_H
-#define HG_FILE_PATHS_H
+#pragma once
 
 #include "platform.h"
 
@@ -15,5 +14,3 @@ int replace_file(const char *temporary_path, const char *path, bool is_atomic);
 
 /* Removes a file, or a directory with the files in it. */
 void remove_temporary(const char *path);
-
-#endif

@@ -1,6 +1,5 @@
 /* Output files: written under temporary names and renamed once complete. */
-#ifndef HG_FILES_H
-#define HG_FILES_H
+#pragma once
 
 #include "platform.h"
 
@@ -23,5 +22,3 @@ void drop_files(void);
 /* Registers a file for removal when the launcher exits. Returns false if there are too many. */
 bool add_temporary(char *path);
 void remove_temporaries(void);
-
-#endif

@@ -10,8 +10,7 @@
  * - As `nice -n 0 COMPILER …`, which `hgbuild` puts into CMake's build trees, it wraps that compiler. For other
  *   arguments it becomes the real `nice` (call.c).
  */
-#ifndef HG_FIND_COMPILER_H
-#define HG_FIND_COMPILER_H
+#pragma once
 
 #include "constants.h"
 #include "platform.h"
@@ -36,5 +35,3 @@ char *find_in_path(const char *name);
 
 /* Returns 0 if the program is executable, by its path or through PATH; otherwise an errno. */
 int why_not_runnable(const char *program);
-
-#endif

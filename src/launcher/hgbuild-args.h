@@ -1,6 +1,5 @@
 /* hgbuild's own options on the command line of a single compile. */
-#ifndef HG_HGBUILD_ARGS_H
-#define HG_HGBUILD_ARGS_H
+#pragma once
 
 #include "platform.h"
 
@@ -27,5 +26,3 @@ bool names_target(char *const *args);
  * instead.
  */
 bool announces_place(const char *tool);
-
-#endif

@@ -1,6 +1,5 @@
 /* Limits local compiles to the machine's cores and memory when no node is scheduling them. */
-#ifndef HG_LOCAL_SLOT_H
-#define HG_LOCAL_SLOT_H
+#pragma once
 
 #include "platform.h"
 
@@ -11,5 +10,3 @@
  * Returns false, without a slot, if the agent is still connected and is heard from first.
  */
 bool take_local_slot(char *const *args);
-
-#endif

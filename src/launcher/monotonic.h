@@ -1,6 +1,5 @@
 /* The system's clocks. `now_ms` is monotonic, for measuring durations. */
-#ifndef HG_MONOTONIC_H
-#define HG_MONOTONIC_H
+#pragma once
 
 #include "platform.h"
 
@@ -18,6 +17,4 @@ static inline double wall_time_ms(void) {
   clock_gettime(CLOCK_REALTIME, &now);
   return (double)now.tv_sec * 1e3 + (double)now.tv_nsec / 1e6;
 }
-#endif
-
 #endif

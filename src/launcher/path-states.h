@@ -1,6 +1,5 @@
 /* Looks at files for the agent, whose mounts may differ from ours. Not on Windows. */
-#ifndef HG_PATH_STATES_H
-#define HG_PATH_STATES_H
+#pragma once
 
 #include "wire.h"
 
@@ -15,5 +14,3 @@ bool sees_all(char *const *states);
  * malformed. Spec: src/inputs/batch-checks.ts.
  */
 bool put_stat_rows(struct bytes *rows, struct fields paths);
-
-#endif

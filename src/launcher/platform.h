@@ -1,6 +1,5 @@
 /* Included first by every file: enables the Linux and macOS extensions to C11. */
-#ifndef HG_PLATFORM_H
-#define HG_PLATFORM_H
+#pragma once
 
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE
@@ -12,5 +11,3 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-
-#endif

@@ -1,6 +1,5 @@
 /* Makes untrusted text safe to print in a terminal. */
-#ifndef HG_PRINTABLE_H
-#define HG_PRINTABLE_H
+#pragma once
 
 #include "platform.h"
 
@@ -12,5 +11,3 @@ enum { MESSAGE_BYTES = 8192 };
  * the result is truncated to MESSAGE_BYTES and overwritten by the next call.
  */
 const char *printable(const char *string);
-
-#endif

@@ -1,6 +1,5 @@
 /* Buffers output until no fallback compile can follow, so that diagnostics are never printed twice. */
-#ifndef HG_PRINTS_H
-#define HG_PRINTS_H
+#pragma once
 
 #include "platform.h"
 
@@ -10,5 +9,3 @@ void discard_prints(void);
 
 /* Prints the buffered output in order. Like a compiler, it ignores errors on stderr. If stdout fails, it says so and returns false. */
 bool flush_prints(void);
-
-#endif

@@ -2,8 +2,7 @@
  * Saves and restores the inherited process state that Node.js changes at startup: the open file limit, ignored and
  * blocked signals, and descriptors. Read by src/cli/build/process-state.ts.
  */
-#ifndef HG_PROCESS_STATE_H
-#define HG_PROCESS_STATE_H
+#pragma once
 
 #include "constants.h"
 #include "platform.h"
@@ -16,5 +15,3 @@ _Noreturn void exec_restored(char **command);
 
 /* Whether all these strings are valid UTF-8. Node.js would corrupt any that is not. */
 bool all_utf8(char *const *strings);
-
-#endif

@@ -1,6 +1,5 @@
 /* Tells what a Linux program is from its file, without running it. Safe in a `vfork` child. */
-#ifndef HG_PROGRAM_FILE_H
-#define HG_PROGRAM_FILE_H
+#pragma once
 
 #include "platform.h"
 
@@ -46,5 +45,3 @@ enum starting starting_of(const char *path, const char *loader);
 
 /* Whether the library can be loaded into a program, and sees all that it starts. */
 bool can_preload(const char *path, const char *loader);
-
-#endif

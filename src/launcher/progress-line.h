@@ -1,6 +1,5 @@
 /* Shows the build's progress in the last row of the terminal. Mirrors src/cli/build/progress-line.ts. */
-#ifndef HG_PROGRESS_LINE_H
-#define HG_PROGRESS_LINE_H
+#pragma once
 
 #include "platform.h"
 
@@ -9,5 +8,3 @@ void show_progress(const unsigned char *text, size_t count);
 
 /* Erases the progress line and restores the scrolling region. */
 void end_progress(void);
-
-#endif

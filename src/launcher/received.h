@@ -1,6 +1,5 @@
 /* Splits the bytes received from the agent into frames. */
-#ifndef HG_RECEIVED_H
-#define HG_RECEIVED_H
+#pragma once
 
 #include "platform.h"
 #include "wire.h"
@@ -14,5 +13,3 @@ void discard_received(void);
 /* Returns the next complete frame as its type and fields. They are valid until the next call of `receive_buffer`. */
 enum frame_status { FRAME_READY, FRAME_INCOMPLETE, FRAME_INVALID };
 enum frame_status next_frame(uint8_t *type, struct fields *fields);
-
-#endif

@@ -1,6 +1,5 @@
 /* Brings a build's preload library back after a program that ran without it, such as a task runner written in Go. */
-#ifndef HG_RESTORE_PRELOAD_H
-#define HG_RESTORE_PRELOAD_H
+#pragma once
 
 #include "platform.h"
 
@@ -9,5 +8,3 @@ bool restore_preload(const char *tool);
 
 /* Does the same if the program is a script, whose interpreter may go on to start a compiler. */
 void restore_preload_for_script(const char *program);
-
-#endif

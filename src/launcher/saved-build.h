@@ -1,6 +1,5 @@
 /* Finds a build among those that the last node has left to the launchers. Spec: src/cli/build/saved-builds.ts */
-#ifndef HG_SAVED_BUILD_H
-#define HG_SAVED_BUILD_H
+#pragma once
 
 #include "call.h"
 
@@ -16,5 +15,3 @@ struct saved_build {
 
 /* False unless this call of `hgbuild` was saved, and nothing that it depends on has changed. */
 bool find_saved_build(const struct call *call, struct saved_build *saved);
-
-#endif

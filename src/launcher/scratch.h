@@ -2,8 +2,7 @@
  * Temporary arrays for code that runs inside other programs. `malloc` is not safe in a `vfork` child, and a thread may
  * have only 16 KiB of stack. So outside the main thread, a large array gets a mapping of its own.
  */
-#ifndef HG_SCRATCH_H
-#define HG_SCRATCH_H
+#pragma once
 
 #include "platform.h"
 
@@ -21,5 +20,3 @@ struct scratch {
 
 struct scratch map_scratch(size_t bytes);
 void unmap_scratch(struct scratch *scratch);
-
-#endif

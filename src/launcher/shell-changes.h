@@ -3,8 +3,7 @@
  * other invalid names, and every shell sets PWD and the script's variables. On Linux the original stays in /proc until
  * exec.
  */
-#ifndef HG_SHELL_CHANGES_H
-#define HG_SHELL_CHANGES_H
+#pragma once
 
 #include "platform.h"
 
@@ -18,5 +17,3 @@ _Noreturn void print_shell_changes(const char *shell);
 
 /* Applies the changes that the script stored in HG_SHELL_CHANGES, except one that begins with `skipped`, if given. */
 void undo_shell_changes(const char *skipped);
-
-#endif

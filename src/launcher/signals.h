@@ -1,6 +1,5 @@
 /* Signal handling. Signals are unblocked only while the launcher waits, so handlers always see consistent state. */
-#ifndef HG_SIGNALS_H
-#define HG_SIGNALS_H
+#pragma once
 
 #include "platform.h"
 
@@ -39,5 +38,3 @@ _Noreturn void die_by_signal(int signal);
 /* Put these around a call that may block, so that signals can interrupt it and still clean up. */
 void unblock_signals(void);
 void block_signals(void);
-
-#endif

@@ -1,6 +1,5 @@
 /* Runs programs for the node. Its other ends are src/agent/spawners.ts and src/look-ahead/speculation/build-spawner.ts. */
-#ifndef HG_SPAWNER_H
-#define HG_SPAWNER_H
+#pragma once
 
 #include "constants.h"
 
@@ -13,5 +12,3 @@ _Noreturn void serve_as_build_spawner(void);
 /* Starts such a process with these changes to the environment. `stop_build_spawner` ends it and waits for it. */
 void start_build_spawner(char **changes);
 void stop_build_spawner(void);
-
-#endif

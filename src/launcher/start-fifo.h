@@ -2,8 +2,7 @@
  * A build that has started without a node has a FIFO in the state directory, until a node knows of it. Its calls write one
  * byte each to it. Overview: docs/development/build-start.md
  */
-#ifndef HG_START_FIFO_H
-#define HG_START_FIFO_H
+#pragma once
 
 #include "platform.h"
 
@@ -22,5 +21,3 @@ enum start_phase find_start_fifo(void);
 void tell_build(enum early_event event);
 /* Returns when the FIFO is gone, or nobody reads it any more. */
 void await_end_of_start(void);
-
-#endif

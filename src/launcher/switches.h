@@ -1,6 +1,5 @@
 /* Variables that switch something on or off. Mirrors src/base/data/switches.ts. */
-#ifndef HG_SWITCHES_H
-#define HG_SWITCHES_H
+#pragma once
 
 #include "platform.h"
 
@@ -27,5 +26,3 @@ static inline bool is_on(const char *variable) {
   const char *value = getenv(variable);
   return value != NULL && *value != '\0' && !is_off(value);
 }
-
-#endif

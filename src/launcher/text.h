@@ -1,6 +1,5 @@
 /* String and allocation helpers. The inline ones also serve the preload libraries, which may not allocate. */
-#ifndef HG_TEXT_H
-#define HG_TEXT_H
+#pragma once
 
 #include "platform.h"
 
@@ -48,5 +47,3 @@ static inline const char *value_in(char *const *env, const char *name) {
     if (has_start(*env, name) && (*env)[strlen(name)] == '=') return *env + strlen(name) + 1;
   return NULL;
 }
-
-#endif

@@ -2,8 +2,7 @@
  * A tracer such as strace or proot may record the files that a compiler opens, or show it other ones. So the compiler has to
  * run in the traced process. src/base/system/traced.ts does the same, but only for tracers that /proc shows.
  */
-#ifndef HG_TRACED_H
-#define HG_TRACED_H
+#pragma once
 
 #include <stdbool.h>
 
@@ -12,5 +11,3 @@ bool is_traced(void);
 
 /* The process that observes the command to which this call belongs (src/tools/commands), or 0. */
 long command_tracer(void);
-
-#endif

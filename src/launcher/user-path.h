@@ -1,6 +1,5 @@
 /* The PATH that a build would have without hgbuild. */
-#ifndef HG_USER_PATH_H
-#define HG_USER_PATH_H
+#pragma once
 
 #include "platform.h"
 
@@ -16,5 +15,3 @@ char *without_wrappers(const char *path);
  * that to reach the next program of their name, so the wrapper must not lead back to them.
  */
 bool is_in_removed_mirror(const char *path, const char *wrapper);
-
-#endif

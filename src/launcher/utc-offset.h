@@ -1,6 +1,5 @@
 /* The time zone in which a compiler would expand `__DATE__` and `__TIME__`. */
-#ifndef HG_UTC_OFFSET_H
-#define HG_UTC_OFFSET_H
+#pragma once
 
 #include "wire.h"
 
@@ -9,5 +8,3 @@ char *utc_offset_entry(void);
 
 /* Adds the same to the facts of a hello. */
 void put_utc_offset(struct bytes *hello);
-
-#endif

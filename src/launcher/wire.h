@@ -1,6 +1,5 @@
 /* Encodes and decodes frames. Spec: src/protocols/launcher-messages.ts. */
-#ifndef HG_WIRE_H
-#define HG_WIRE_H
+#pragma once
 
 #include "constants.h"
 #include "platform.h"
@@ -50,5 +49,3 @@ void take_into(struct fields *fields, void *to, size_t count);
 const unsigned char *take_rest(struct fields *fields, size_t *count);
 /* Whether all fields were valid and no bytes remain. */
 bool well_formed(const struct fields *fields);
-
-#endif

@@ -1,6 +1,5 @@
 /* Finds the real compiler that a wrapper was created for. See src/cli/wrappers/compilers-folder.ts. */
-#ifndef HG_WRAPPER_RECORD_H
-#define HG_WRAPPER_RECORD_H
+#pragma once
 
 #include "platform.h"
 
@@ -21,5 +20,3 @@ const char *started_path(void);
 
 /* Resolves a relative path against the working directory. */
 char *absolute(char *path);
-
-#endif

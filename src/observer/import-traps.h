@@ -2,8 +2,7 @@
  * Shows whether a macro uses an import whose effects no system call reveals, such as the clock or `environ`. The macro
  * gets an inaccessible address in place of the import's. At the fault, the tracer logs the use and substitutes the real one.
  */
-#ifndef HG_IMPORT_TRAPS_H
-#define HG_IMPORT_TRAPS_H
+#pragma once
 
 #include <stdint.h>
 
@@ -17,5 +16,3 @@ struct trap {
   uintptr_t real, name;
   uintptr_t slot; /* Where to restore the real address after the first use; 0 if every use counts. */
 };
-
-#endif

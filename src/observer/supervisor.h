@@ -2,8 +2,7 @@
  * The parent of an observed program and of its tracer. It reaps both, because an orphan stays a zombie in a container whose
  * first process never waits. The tracer cannot be that parent itself: it has to stay for as long as a daemon is traced.
  */
-#ifndef HG_SUPERVISOR_H
-#define HG_SUPERVISOR_H
+#pragma once
 
 #include <signal.h>
 #include <stdbool.h>
@@ -28,5 +27,3 @@ struct supervision {
  * the supervisor, and ends as the program does. If it leads a process group, as ninja's commands do, the program leads a new one.
  */
 bool start_tracer(const struct supervision *supervision);
-
-#endif

@@ -1,6 +1,5 @@
 /* Traces a program, and logs the system calls that matter. Both `observe` and the sandbox use it. */
-#ifndef HG_SYSTEM_CALLS_H
-#define HG_SYSTEM_CALLS_H
+#pragma once
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -48,5 +47,3 @@ bool attach_to(pid_t program);
  * has called `filter_calls`, it is stopped at every call. Returns the program's wait status.
  */
 int follow(pid_t program, FILE *log, bool is_filtered);
-
-#endif

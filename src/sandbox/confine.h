@@ -2,8 +2,7 @@
  * The confinement that is set up once, when the supervisor starts: namespaces, a private root and a system call filter.
  * See sandbox.h for what each run adds.
  */
-#ifndef HYBRIDGRID_CONFINE_H
-#define HYBRIDGRID_CONFINE_H
+#pragma once
 
 #include "messages.h"
 
@@ -28,5 +27,3 @@ int forbid_tracing(void);
 
 /* Confines this process and all its future children. */
 struct failure confine(void);
-
-#endif

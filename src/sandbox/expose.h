@@ -2,8 +2,7 @@
  * Mounts the template's host directories into a sandbox. A masked directory is a subdirectory of those whose host
  * contents are hidden, so that the client's files can be placed there.
  */
-#ifndef HYBRIDGRID_EXPOSE_H
-#define HYBRIDGRID_EXPOSE_H
+#pragma once
 
 #include "../launcher/platform.h"
 
@@ -18,5 +17,3 @@ int mount_masked(const char *root, const char *disk_options);
 
 /* Mounts all exposed paths into a sandbox's root. */
 int expose_all(const char *root);
-
-#endif

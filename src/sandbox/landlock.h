@@ -2,8 +2,7 @@
  * Restricts the files of a compile that has no namespaces. Landlock needs no privileges, and Docker's default seccomp
  * profile allows it. Source: landlock(7).
  */
-#ifndef HYBRIDGRID_LANDLOCK_H
-#define HYBRIDGRID_LANDLOCK_H
+#pragma once
 
 #include "../launcher/platform.h"
 
@@ -15,5 +14,3 @@ int landlock_version(void);
  * directory. Requires PR_SET_NO_NEW_PRIVS. Does nothing without Landlock.
  */
 int restrict_files(void);
-
-#endif

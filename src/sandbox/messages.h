@@ -2,8 +2,7 @@
  * The protocol between the node and the supervisor; mirrored in supervisor-messages.ts. Both come from one build on one
  * machine, so integers use native byte order.
  */
-#ifndef HYBRIDGRID_MESSAGES_H
-#define HYBRIDGRID_MESSAGES_H
+#pragma once
 
 #include "../launcher/platform.h"
 
@@ -127,5 +126,3 @@ struct failure {
   uint32_t step;
   int32_t error;
 };
-
-#endif

@@ -2,8 +2,7 @@
  * Places a client's input tree. After dropping privileges and before exec, the sandbox process copies the files from
  * the content-addressed store, following a list that the node wrote into its root.
  */
-#ifndef HYBRIDGRID_PLACE_H
-#define HYBRIDGRID_PLACE_H
+#pragma once
 
 #include "../launcher/platform.h"
 
@@ -30,5 +29,3 @@ void close_pool(uint32_t pool);
  * in which the pool is read-only afterwards.
  */
 int mount_view(uint32_t pool, int store, char *list, const char *end, const char *root);
-
-#endif

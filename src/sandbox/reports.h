@@ -1,6 +1,5 @@
 /* Sends the supervisor's reports, and what compiles have printed, to the node. */
-#ifndef HYBRIDGRID_REPORTS_H
-#define HYBRIDGRID_REPORTS_H
+#pragma once
 
 #include "../launcher/platform.h"
 
@@ -23,5 +22,3 @@ int bounded_file(void);
 uint32_t printed_bytes(int file);
 
 void send_output(int file, uint32_t bytes);
-
-#endif

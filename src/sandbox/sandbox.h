@@ -2,8 +2,7 @@
  * A sandbox process confines itself, then waits for a compiler to exec. The slow work (fork, namespaces, and mounts,
  * which wait for other CPUs) is thus done before a compile arrives.
  */
-#ifndef HYBRIDGRID_SANDBOX_H
-#define HYBRIDGRID_SANDBOX_H
+#pragma once
 
 #include "../launcher/platform.h"
 
@@ -54,5 +53,3 @@ extern size_t frame_max;
 
 /* The sandbox process's main function. It execs the compiler or exits. */
 void sandbox_main(const struct sandbox_init *init);
-
-#endif

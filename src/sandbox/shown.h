@@ -2,8 +2,7 @@
  * The host directories that a compile sees: what compilers need to run, but no headers or library sources, so that a
  * compile gives the same result on every worker. Mirrored in shown-paths.ts.
  */
-#ifndef HYBRIDGRID_SHOWN_H
-#define HYBRIDGRID_SHOWN_H
+#pragma once
 
 #include "../launcher/platform.h"
 
@@ -21,5 +20,3 @@ void watch_directory(const char *host, const char *folder);
 void clear_watches(void);
 
 int watches_unchanged(void);
-
-#endif

@@ -3,8 +3,7 @@
  * sandbox. It is rebuilt when the host changes, because a removed or replaced path would go stale or break new
  * sandboxes.
  */
-#ifndef HYBRIDGRID_TEMPLATE_H
-#define HYBRIDGRID_TEMPLATE_H
+#pragma once
 
 #include "../launcher/platform.h"
 
@@ -45,5 +44,3 @@ int request_exposure(const char *path);
 
 /* Whether the template still matches the host. Checked for each compile; takes tens of microseconds. */
 int is_template_current(void);
-
-#endif

@@ -2,8 +2,7 @@
  * Carries the build's variables, such as HG_HOME, past tools that clear the environment, as SCons and `env -i` do. Only
  * compiler wrappers and hgbuild get them back. Build tools receive them under other names, which they drop before `main`.
  */
-#ifndef HG_BUILD_VARIABLES_H
-#define HG_BUILD_VARIABLES_H
+#pragma once
 
 #include "../platform.h"
 
@@ -19,5 +18,3 @@ void save_build_variables(void);
  * including the final NULL; 0 if `env` needs no change.
  */
 size_t add_build_variables(char *const *env, enum recipient recipient, char **copy);
-
-#endif

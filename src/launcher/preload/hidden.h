@@ -2,8 +2,7 @@
  * Hides this library from build tools. LD_PRELOAD lists it only from a tool's exec until its constructor runs, so the
  * tool sees and passes on the environment it would have without hgbuild.
  */
-#ifndef HG_HIDDEN_H
-#define HG_HIDDEN_H
+#pragma once
 
 #include "../platform.h"
 
@@ -22,5 +21,3 @@ struct preload_size {
 struct preload_size measure_preload_env(char *const *env);
 /* Copies `env` with the new LD_PRELOAD, which is written to `preload`. */
 void copy_preload_env(char *const *env, char *preload, char **copy);
-
-#endif

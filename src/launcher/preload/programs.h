@@ -1,6 +1,5 @@
 /* Decides how to run each program that a build tool starts. */
-#ifndef HG_PROGRAMS_H
-#define HG_PROGRAMS_H
+#pragma once
 
 #include "../platform.h"
 #include "../program-file.h"
@@ -65,5 +64,3 @@ const char *command_runner(void);
 
 /* Whether the program at `path`, which may be NULL, is to be started through it. */
 bool is_cacheable_command(const char *path, char *const *argv);
-
-#endif

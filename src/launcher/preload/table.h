@@ -2,8 +2,7 @@
  * The table that `hgbuild` patches into each build's copy of this library, so that no file is read when a tool starts.
  * See src/cli/wrappers/preload.ts.
  */
-#ifndef HG_TABLE_H
-#define HG_TABLE_H
+#pragma once
 
 /* The path of this copy; empty if the library is unpatched. */
 const char *own_path(void);
@@ -15,5 +14,3 @@ const char *own_path(void);
  * the names of build tools as `|sh|make|`. Otherwise NULL.
  */
 const char *table_lookup(const char *program);
-
-#endif

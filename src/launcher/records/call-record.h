@@ -1,6 +1,5 @@
 /* Repeats a cache hit from the record that the node has left of it. Overview: docs/development/call-records.md */
-#ifndef HG_CALL_RECORD_H
-#define HG_CALL_RECORD_H
+#pragma once
 
 #include "../call.h"
 #include "pack.h"
@@ -10,5 +9,3 @@ struct last_run repeat_call(const struct call *call);
 
 /* The same, after the node has prepared the call's option set. */
 void repeat_call_again(const struct call *call);
-
-#endif

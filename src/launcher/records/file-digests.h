@@ -1,6 +1,5 @@
 /* The digests of files, which all launchers share through a table on disk, so that each version of a file is read once. */
-#ifndef HG_FILE_DIGESTS_H
-#define HG_FILE_DIGESTS_H
+#pragma once
 
 #include "../platform.h"
 
@@ -35,5 +34,3 @@ bool find_digest(int folder, const char *name, const struct stamp *stamp, uint32
 
 /* Whether `find_digest` finds this one, on a device that the node has found trustworthy. */
 bool has_digest(int folder, const char *name, const struct stat *file, const unsigned char *digest);
-
-#endif

@@ -1,6 +1,5 @@
 /* Reads what a node publishes for launchers. Spec: src/repeats/published-state.ts. */
-#ifndef HG_NODE_STATE_H
-#define HG_NODE_STATE_H
+#pragma once
 
 #include "../wire.h"
 
@@ -36,5 +35,3 @@ bool is_marked(const unsigned char *digest);
 
 /* Whether a driver has given the answer with this digest recently, in our build, and with the paths that our variables name. */
 bool is_answer_confirmed(const char *digest);
-
-#endif

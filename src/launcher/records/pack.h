@@ -1,6 +1,5 @@
 /* Finds a call's parts in the pack of its option set. Spec: src/repeats/packs/pack.ts and write-part.ts */
-#ifndef HG_PACK_H
-#define HG_PACK_H
+#pragma once
 
 #include "../wire.h"
 
@@ -49,5 +48,3 @@ char **masked_arguments(char *const *args);
 
 /* Checks the call's next part. False if there is none. `hit` is filled in unless there is a `failure`. */
 bool next_part(struct part_search *search, struct hit *hit, enum record_failure *failure);
-
-#endif

@@ -1,10 +1,7 @@
 /* Compares the paths of a call record with the file system. Spec: src/repeats/recorded-paths.ts. */
-#ifndef HG_RECORDED_PATHS_H
-#define HG_RECORDED_PATHS_H
+#pragma once
 
 #include "../constants.h"
 #include "../wire.h"
 
 enum record_failure compare_paths(struct fields paths);
-
-#endif

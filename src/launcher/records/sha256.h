@@ -1,6 +1,5 @@
 /* SHA-256, as FIPS 180-4 defines it. */
-#ifndef HG_SHA256_H
-#define HG_SHA256_H
+#pragma once
 
 #include "../platform.h"
 
@@ -18,5 +17,3 @@ void add_to_sha256(struct sha256 *hash, const void *bytes, size_t count);
 void add_text(struct sha256 *hash, const char *text);
 void end_sha256(struct sha256 *hash, unsigned char digest[DIGEST_BYTES]);
 void end_sha256_in_hex(struct sha256 *hash, char hex[DIGEST_HEX_BYTES]);
-
-#endif

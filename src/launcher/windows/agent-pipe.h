@@ -1,6 +1,5 @@
 /* The Windows additions to ../agent-socket.h. */
-#ifndef HG_AGENT_PIPE_H
-#define HG_AGENT_PIPE_H
+#pragma once
 
 #include "../platform.h"
 
@@ -16,5 +15,3 @@ bool is_agent_connected(void);
 
 /* The agent can make us write files, and anyone can create a pipe with its name, so it must run as our user. */
 bool is_own_pipe(HANDLE pipe);
-
-#endif

@@ -1,6 +1,5 @@
 /* Parses the launcher's command line, keeping the original text. */
-#ifndef HG_WINDOWS_CALL_H
-#define HG_WINDOWS_CALL_H
+#pragma once
 
 #include "../call.h"
 
@@ -22,5 +21,3 @@ bool is_unambiguous_call(void);
  * missing.
  */
 void exec_script(const char *script, const wchar_t *rest);
-
-#endif

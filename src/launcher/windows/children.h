@@ -1,6 +1,5 @@
 /* The Windows additions to ../children.h. */
-#ifndef HG_WINDOWS_CHILDREN_H
-#define HG_WINDOWS_CHILDREN_H
+#pragma once
 
 #include "../platform.h"
 
@@ -14,5 +13,3 @@
 enum { CHILDREN_EVENTS_MAX = 3 * LAUNCHER_CHILDREN_MAX };
 DWORD children_events(HANDLE *events);
 bool serve_children(void);
-
-#endif

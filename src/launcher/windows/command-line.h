@@ -1,6 +1,5 @@
 /* Splits and builds Windows command lines by the rules of the C runtimes that compilers use. */
-#ifndef HG_COMMAND_LINE_H
-#define HG_COMMAND_LINE_H
+#pragma once
 
 #include "../platform.h"
 
@@ -25,5 +24,3 @@ wchar_t *continued_command_line(const char *program, const wchar_t *rest);
 
 /* Has later command lines for this program begin with another name of it. */
 void spell_program_as(const char *program, const char *spelling);
-
-#endif

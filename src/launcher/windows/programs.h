@@ -1,6 +1,5 @@
 /* Starts programs that are killed if the launcher is. */
-#ifndef HG_PROGRAMS_H
-#define HG_PROGRAMS_H
+#pragma once
 
 #include "../platform.h"
 
@@ -26,5 +25,3 @@ void release_program(const struct program *program);
 
 /* Emulates exec: runs a program and exits with its code. Returns an errno if it cannot be started. */
 int exec_command_line(const char *program, wchar_t *line);
-
-#endif

@@ -1,6 +1,5 @@
 /* Expands 8.3 names. With ninja, CMake shortens a path that has a space: C:\PROGRA~1\LLVM\bin\CLANG_~1.EXE. */
-#ifndef HG_SHORT_NAMES_H
-#define HG_SHORT_NAMES_H
+#pragma once
 
 #include "../platform.h"
 
@@ -9,5 +8,3 @@
  * from which compilers derive the paths of their headers.
  */
 char *with_long_name(char *path);
-
-#endif

@@ -1,6 +1,5 @@
 /* Converts between Windows' UTF-16 and the UTF-8 of the launcher and the agent. */
-#ifndef HG_WIDE_H
-#define HG_WIDE_H
+#pragma once
 
 #include "../platform.h"
 
@@ -16,5 +15,3 @@ bool same_name(const char *one, const char *other);
 /* The value of an environment variable; NULL if it is unset or empty. */
 char *variable(const char *name);
 void set_variable(const char *name, const char *value);
-
-#endif

@@ -1,6 +1,5 @@
 /* Turns the system calls of a command into its inputs and effects. */
-#ifndef HG_CALLS_H
-#define HG_CALLS_H
+#pragma once
 
 #include "threads.h"
 
@@ -9,5 +8,3 @@ void handle_call(struct thread *thread);
 
 /* Call this when the command has ended. An io_uring that is still mapped may hold unchecked requests. */
 void check_rings_closed(void);
-
-#endif

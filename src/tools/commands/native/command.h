@@ -1,6 +1,5 @@
 /* The command that this process stands for. Spec: docs/development/commands.md */
-#ifndef HG_COMMAND_H
-#define HG_COMMAND_H
+#pragma once
 
 #include "../../../launcher/platform.h"
 
@@ -75,5 +74,3 @@ enum origin find_origin(void);
 
 /* A process's arguments (`cmdline`) or variables (`environ`), each of which ends with a NUL. */
 struct fields strings_of(pid_t process, const char *file);
-
-#endif

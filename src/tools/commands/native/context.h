@@ -2,8 +2,7 @@
  * The context of a run: the variables of the session, and the facts about the machine that nearly every program asks for.
  * They are not part of a key. A result says which of them must be as they were. Spec: src/tools/commands/context.ts
  */
-#ifndef HG_CONTEXT_H
-#define HG_CONTEXT_H
+#pragma once
 
 #include "command.h"
 
@@ -18,5 +17,3 @@ const char *state_in_context(const char *input);
 
 /* Whether the context has this digest without the inputs in `ignored`. */
 bool has_context(struct fields ignored, const char *digest);
-
-#endif

@@ -1,6 +1,5 @@
 /* What the paths in /dev, /proc and /sys mean for a command. */
-#ifndef HG_KERNEL_FILES_H
-#define HG_KERNEL_FILES_H
+#pragma once
 
 #include "paths.h"
 
@@ -12,5 +11,3 @@ void note_allocator_files(void);
 
 /* Call this before a file of the kernel is opened. It ends the observation unless the file is known. */
 void check_kernel_file(const struct entry *entry, bool is_written);
-
-#endif

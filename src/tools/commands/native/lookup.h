@@ -1,6 +1,5 @@
 /* Follows a command's records to its result. Spec: src/tools/commands/records.ts */
-#ifndef HG_LOOKUP_H
-#define HG_LOOKUP_H
+#pragma once
 
 #include "command.h"
 
@@ -9,5 +8,3 @@ bool look_up(void);
 
 /* Whether `command.looked` covers this input in this state. */
 bool is_covered(const char *input, const char *state);
-
-#endif

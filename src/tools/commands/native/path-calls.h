@@ -1,6 +1,5 @@
 /* The system calls that name a file. */
-#ifndef HG_PATH_CALLS_H
-#define HG_PATH_CALLS_H
+#pragma once
 
 #include "paths.h"
 #include "threads.h"
@@ -21,5 +20,3 @@ bool is_chosen_time(struct timespec time);
 
 /* The entry of a path that may be relative to a thread's working directory. */
 struct entry *resolve_in_cwd(const struct thread *thread, const char *name);
-
-#endif

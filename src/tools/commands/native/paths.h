@@ -2,8 +2,7 @@
  * Every path that a command has used, with what was there before the command changed it. Paths are resolved here, one name at a
  * time, so each entry has a real path, and the directories and symlinks on the way are entries too.
  */
-#ifndef HG_PATHS_H
-#define HG_PATHS_H
+#pragma once
 
 #include "rules.h"
 #include "states.h"
@@ -65,5 +64,3 @@ void note_recreated(struct entry *entry);
 
 /* Finds the state of an examined entry while its file is still there. */
 void save_state(struct entry *entry);
-
-#endif

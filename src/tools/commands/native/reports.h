@@ -1,6 +1,5 @@
 /* Tells the node of a command, and asks it questions. Spec: src/tools/commands/messages.ts */
-#ifndef HG_REPORTS_H
-#define HG_REPORTS_H
+#pragma once
 
 #include "command.h"
 
@@ -28,5 +27,3 @@ void report_run(const char *reason, const char *cause, double cpu_ms);
 
 /* Says that the command is about to run, and may write files that nobody sees. */
 void report_start(void);
-
-#endif

@@ -1,6 +1,5 @@
 /* What each system call means for a command. */
-#ifndef HG_RULES_H
-#define HG_RULES_H
+#pragma once
 
 #include "command.h"
 
@@ -35,5 +34,3 @@ struct rule {
 
 /* NULL for any other call, which ends the observation. */
 const struct rule *rule_for(uint64_t number);
-
-#endif

@@ -1,6 +1,5 @@
 /* The state of an input, as a text that goes into a key. src/tools/commands/inputs.ts lists the kinds of inputs. */
-#ifndef HG_STATES_H
-#define HG_STATES_H
+#pragma once
 
 #include "command.h"
 
@@ -40,5 +39,3 @@ const char *state_of_attributes(const char *path);
 
 /* The present state of any input. NULL if it cannot be found. */
 const char *state_of(const char *input);
-
-#endif

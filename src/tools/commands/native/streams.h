@@ -1,6 +1,5 @@
 /* Watches what a command reads and writes through descriptors. Its streams stay what they are, terminals included. */
-#ifndef HG_STREAMS_H
-#define HG_STREAMS_H
+#pragma once
 
 #include "paths.h"
 #include "threads.h"
@@ -26,5 +25,3 @@ bool is_stream(const struct stat *file);
 
 /* Adds what the command has printed to its report. */
 void put_prints(struct bytes *json);
-
-#endif

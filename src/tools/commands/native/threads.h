@@ -1,6 +1,5 @@
 /* The processes and threads of a command. */
-#ifndef HG_THREADS_H
-#define HG_THREADS_H
+#pragma once
 
 #include "rules.h"
 
@@ -54,5 +53,3 @@ void set_waiting(bool yes);
 
 /* Call this before the tracer exits, or waits for the node. */
 void release_cores(void);
-
-#endif

@@ -1,6 +1,5 @@
 /* What decides about a command besides its paths: the other inputs (src/tools/commands/inputs.ts), or why it cannot be cached. */
-#ifndef HG_VERDICT_H
-#define HG_VERDICT_H
+#pragma once
 
 #include "command.h"
 
@@ -34,5 +33,3 @@ void note_learned(const char *item);
 
 /* Adds both to the report of a run. */
 void put_facts(struct bytes *json);
-
-#endif
