@@ -280,7 +280,7 @@ export const LOCAL_CAUSES = {
   brief: 'it was too short to send',
   guesses: 'the other machines were left to the following compiles',
   critical: 'it is one of the longest compiles',
-  idleCore: 'it was started early on an idle core',
+  idleCore: 'it was compiled ahead on an idle core',
   slots: 'the other machines offer no slots',
   refused: 'the other machines had no slot for it',
   memory: 'the other machines have too little memory',

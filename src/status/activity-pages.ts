@@ -2,9 +2,12 @@ import type { FastifyPluginAsync } from 'fastify'
 import type { Clock } from '../base/clock.ts'
 import { ACTIVITY_JOBS_MAX, HISTORY_JOBS_MAX_MS } from '../base/limits/limits.ts'
 import type { MeshBuilds, MeshJobs, NodeActivity } from './activity.ts'
+import { type HeaderCostsComponents, rankHeaders } from './header-costs.ts'
+import { PUBLIC } from './http-access.ts'
 import { endOf } from './job-listing.ts'
 import type { LiveFeed } from './live-feed.ts'
 import type { MeshActivity } from './mesh-activity.ts'
+import type { MetricsComponents } from './metrics.ts'
 
 export interface ActivityPagesComponents {
   readonly clock: Pick<Clock, 'wallTime'>
@@ -72,4 +75,22 @@ function jobsOfAll(nodes: readonly NodeActivity[]): MeshJobs {
   return nodes
     .flatMap(({ name, jobs }) => jobs.map((job) => ({ node: name, ...job })))
     .sort((a, b) => endOf(a) - endOf(b))
+}
+
+/** Serves `/headers`. The list is empty without `components`, because it would show other machines the private projects too. */
+export function headersPage(components: HeaderCostsComponents | undefined): FastifyPluginAsync {
+  return async (app) => {
+    app.get('/headers', async () => (components === undefined ? [] : rankHeaders(components)))
+  }
+}
+
+/** `/metrics`, for Prometheus. */
+export function metricsPage(components: MetricsComponents): FastifyPluginAsync {
+  return async (app) => {
+    const { metrics } = await import('./metrics.ts') // Loaded lazily: most nodes get no HTTP requests.
+    const registry = metrics(components)
+    app.get('/metrics', PUBLIC, async (_request, reply) =>
+      reply.type(registry.contentType).send(await registry.metrics()),
+    )
+  }
 }

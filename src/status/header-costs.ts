@@ -1,3 +1,4 @@
+import { posix } from 'node:path'
 import { isBelow } from '../base/paths/is-below.ts'
 import type { BuildMemory } from '../look-ahead/ahead/build-memory.ts'
 import type { PastReads } from '../look-ahead/ahead/past-compile.ts'
@@ -9,7 +10,6 @@ import {
   type IncludeChain,
 } from './header-listing.ts'
 import type { History } from './history/history.ts'
-import { type IncludesIn, includeChains } from './include-chains.ts'
 
 export interface HeaderCostsComponents {
   readonly history: Pick<History, 'headerChanges'>
@@ -86,4 +86,34 @@ function chainsTo(includesIn: IncludesIn, header: string, { paths, compiles }: P
     example: all[0]?.source ?? '',
   }))
   return [...chains].sort((a, b) => b.costMs - a.costMs).slice(0, CHAINS_LISTED_MAX)
+}
+
+/** The names in a file's `#include` directives. */
+type IncludesIn = (path: string) => readonly string[]
+
+/**
+ * Makes a function that finds the shortest chain of includes from a source to `header`, for people to read. It takes the
+ * files that the compile has read in place of a search path, and returns those between the source and the header.
+ */
+function includeChains(
+  includesIn: IncludesIn,
+  header: string,
+): (source: string, files: readonly string[]) => string[] | undefined {
+  const included = new Map<string, readonly string[]>()
+  const namesIn = (path: string) => included.getOrInsertComputed(path, () => includesIn(path).map(posix.normalize))
+  return (source, files) => {
+    const byName = Map.groupBy(files, (path) => posix.basename(path))
+    const chains = new Map<string, string[]>([[source, []]])
+    for (const [file, chain] of chains) {
+      for (const name of namesIn(file)) {
+        const namesakes = byName.get(posix.basename(name)) ?? []
+        const beside = posix.resolve(posix.dirname(file), name)
+        const ending = `/${name.replace(/^(?:\.\.\/)+/, '')}`
+        const found = namesakes.includes(beside) ? beside : namesakes.find((path) => path.endsWith(ending))
+        if (found === header) return chain
+        if (found !== undefined && !chains.has(found)) chains.set(found, [...chain, found])
+      }
+    }
+    return undefined
+  }
 }

@@ -1,5 +1,6 @@
-import { fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
-import { PEERS_MAX } from '../base/limits/limits.ts'
+import { count, fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
+import { PEERS_MAX, TOOLCHAIN_PATHS_MAX } from '../base/limits/limits.ts'
+import { PEER_FAILURES_MAX, type PeerFailure } from '../execution/serving/peer-failures.ts'
 import { distinctFiles, totalBytes } from '../toolchain/shipping/inventory.ts'
 import type { StoredToolchain } from '../toolchain/shipping/toolchain-store.ts'
 import type { AnyToolchain } from '../toolchain/toolchain.ts'
@@ -80,3 +81,13 @@ export function storedStatus({ inventory, fromName, usedAt }: StoredToolchain, p
 export function namesToolchain(name: string, id: string): boolean {
   return name === 'all' || (name !== '' && id.startsWith(name))
 }
+
+/** Local compilers that the node could not identify, with the reasons, for `hg doctor`. */
+export const isUnidentifiedList = list(fields({ path: text, why: text }), TOOLCHAIN_PATHS_MAX)
+export type UnidentifiedList = Shaped<typeof isUnidentifiedList>
+
+/** The agent's answer to `peer-failures`. */
+export const isPeerFailureList = list(
+  fields<PeerFailure>({ peer: text, compiler: text, count, source: text, message: text }),
+  PEER_FAILURES_MAX,
+)

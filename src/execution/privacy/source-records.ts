@@ -11,7 +11,7 @@ import { type MarkerFiles, parentOf, withAncestors } from './marker.ts'
 import { RecordFile, type RecordFileComponents, type RecordKind } from './record-file.ts'
 
 const KIND: RecordKind = {
-  name: 'list of private and guessed sources',
+  name: 'list of private sources and of those compiled ahead',
   file: 'sources.sqlite',
   format: FORMAT_VERSIONS['sources.sqlite'],
   migrations: [

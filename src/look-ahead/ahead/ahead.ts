@@ -195,7 +195,7 @@ export class Ahead implements BuildObserver {
       this.#round = new AbortController()
       const round = AbortSignal.any([stopping, this.#round.signal])
       const completed = await this.#compileAffected(round).catch((error: unknown) => {
-        this.#components.log.warn('nothing was compiled ahead', { why: messageOf(error) })
+        this.#components.log.warn('nothing was compiled on save', { why: messageOf(error) })
         return true
       })
       this.#settleMs = completed ? SAVES_SETTLE_MS : Math.min(SAVES_SETTLE_MAX_MS, 2 * this.#settleMs)

@@ -19,13 +19,16 @@ import { BuildSums } from './build-sums.ts'
 import { type BuildStatus, expectedOf, isBuildStatus, type NumberedBuild, savedMs } from './builds.ts'
 import { CommandHistory } from './command-history.ts'
 import { type Amount, countsOf, dayOf, statsOf, summed } from './day-counts.ts'
-import { type HeaderChanges, selectHeaderChanges } from './header-changes.ts'
+import {
+  type HeaderChanges,
+  selectHeaderChanges,
+  selectLastBuild,
+  selectLastJob,
+  selectProduced,
+} from './history-queries.ts'
 import { insertJob } from './insert-job.ts'
 import { JobFolders } from './job-folders.ts'
 import { fromJson, numberOrNull, textOrNull, toJob, toRecordedCall } from './job-rows.ts'
-import { selectLastBuild } from './last-build.ts'
-import { selectLastJob } from './last-job.ts'
-import { selectProduced } from './produced-objects.ts'
 import { pruneHistory } from './prune-history.ts'
 
 export interface HistoryComponents {

@@ -17,7 +17,6 @@ import {
 import { ifThere } from '../../base/files/if-there.ts'
 import { RECORD_MAX_BYTES } from '../../base/launcher/record-constants.ts'
 import { OUTPUTS_MAX } from '../../base/limits/limits.ts'
-import { COMMAND_ENTRY_NAME } from '../../cache/command-entry.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
 import type { ActionKey } from '../../cache/digest.ts'
 import { NOT_SHARED, type Sharing } from '../../cache/sharing.ts'
@@ -109,6 +108,8 @@ export type ResultEntry = Shaped<typeof isResultEntry>
 export const REST = 'rest'
 /** The largest files get outputs of their own, so that they share their blobs with the results of compiles. */
 const OWN_OUTPUTS = Array.from({ length: OUTPUTS_MAX - 2 }, (_, at) => `${at}`)
+/** The first output of every entry that `--cache-commands` stores. No compile can write to this path. */
+const COMMAND_ENTRY_NAME = '/dev/null/command'
 const OUTPUT_NAMES = [COMMAND_ENTRY_NAME, REST, ...OWN_OUTPUTS]
 const OWN_OUTPUT_MIN_BYTES = 1024
 

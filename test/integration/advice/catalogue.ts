@@ -20,7 +20,7 @@ import {
   ONLY_PREPROCESSED,
   vouchingAdvice,
 } from '../../../src/tools/cc/cause-advice.ts'
-import { SHARING_ADVICE } from '../../../src/tools/cc/sharing/remedies.ts'
+import { SHARING_ADVICE } from '../../../src/tools/cc/sharing/advice.ts'
 import { TOOL_REASONS } from '../../../src/tools/reasons.ts'
 import { OBSERVER_ADVICE } from '../../../src/tools/shared/observed/observer-check.ts'
 

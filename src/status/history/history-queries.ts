@@ -1,8 +1,13 @@
 import { realpathSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, normalize, parse, sep } from 'node:path'
 import { inFolder } from '../../base/paths/file-name.ts'
+import { isBelow } from '../../base/paths/is-below.ts'
+import type { Row } from '../../base/state/tables.ts'
 import { nulSeparated, type Tables } from '../../base/state/tables.ts'
 import { sourcesIn } from '../../tools/registry.ts'
+import type { HeaderCost } from '../header-listing.ts'
+import type { ProducedObject } from '../verification.ts'
+import { textOrNull } from './job-rows.ts'
 import { mainOutputs } from './left-no-output.ts'
 
 /**
@@ -88,4 +93,57 @@ function realPath(path: string): string {
   } catch {
     return dirname(path) === path ? path : join(realPath(dirname(path)), basename(path))
   }
+}
+
+/** More commands than follow one build, such as its tests and runs of its program. */
+const SKIPPED_MAX = 20
+
+/** The build that ended last. If it had nothing to compile, link or cache, the last one in its project that had. */
+export function selectLastBuild(tables: Tables, hasCommands: (build: string) => boolean): Row | undefined {
+  const rows = tables.all(
+    `SELECT *, EXISTS (SELECT 1 FROM jobs WHERE build = builds.id AND (compile OR link)) AS has_work
+    FROM builds WHERE ended_at NOT NULL ORDER BY ended_at DESC LIMIT ?`,
+    SKIPPED_MAX + 1,
+  )
+  const folder = String(rows[0]?.['cwd'])
+  const isOfProject = ({ cwd }: Row) => isBelow(String(cwd), folder) || isBelow(folder, String(cwd))
+  const hasWork = ({ id, has_work }: Row) => has_work === 1 || hasCommands(String(id))
+  return rows.find((row) => isOfProject(row) && hasWork(row)) ?? rows[0]
+}
+
+export type HeaderChanges = Pick<HeaderCost, 'path' | 'changes' | 'compiles' | 'spentMs'>
+
+const MISS = /^header-changed: (.*?)(?: and \d+ more)?$/s
+
+/** The compiles that each header has caused. A job names only the first of several changed headers. */
+export function selectHeaderChanges(tables: Tables): readonly HeaderChanges[] {
+  const rows = tables.all(
+    `SELECT miss, build, count(*) AS compiles, total(cost_ms) AS ms FROM jobs
+    WHERE compile AND at != 'cache' AND miss GLOB 'header-changed: *' GROUP BY miss, build`,
+  )
+  const byHeader = Map.groupBy(rows, ({ miss }) => MISS.exec(String(miss))?.[1] ?? '')
+  return Array.from(byHeader, ([path, all]) => ({
+    path,
+    changes: new Set(all.map(({ build }) => build)).size,
+    compiles: all.reduce((sum, { compiles }) => sum + Number(compiles), 0),
+    spentMs: all.reduce((sum, { ms }) => sum + Number(ms), 0),
+  }))
+}
+
+/** The latest `max` objects that builds got from the machines with these ids or names, oldest first. */
+export function selectProduced(tables: Tables, machines: readonly string[], max: number): readonly ProducedObject[] {
+  const rows = tables.all(
+    `SELECT output, jobs.started_at, build, command, cwd FROM jobs LEFT JOIN builds ON builds.id = build
+    WHERE (producer_id IN (SELECT value FROM json_each(?1)) OR producer_name IN (SELECT value FROM json_each(?1)))
+    AND output IS NOT NULL ORDER BY jobs.id DESC LIMIT ?2`,
+    JSON.stringify(machines),
+    max,
+  )
+  return rows.toReversed().map(({ output, started_at, build, command, cwd }) => ({
+    output: String(output),
+    startedAt: Number(started_at),
+    build: textOrNull(build),
+    command: textOrNull(command),
+    cwd: textOrNull(cwd),
+  }))
 }
