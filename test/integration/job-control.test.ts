@@ -41,6 +41,7 @@ async function startJob(t: TestContext, cwd: string, ...words: readonly string[]
       .split('\n')
       .flatMap((line) => (line.endsWith(` ${name}`) ? line.charAt(0) : []))
   t.after(() => {
+    shell.kill('SIGKILL') // If it outlives its job, its pipes keep this process alive.
     try {
       process.kill(-pid, 'SIGKILL')
     } catch {

@@ -96,7 +96,9 @@ export class LauncherBench {
   /** Starts a call; `finished` resolves with its result. */
   start(words: readonly string[], env: Readonly<Record<string, string>> = {}) {
     const [program = '', ...args] = words
-    const child = spawn(program, args, { cwd: this.work, env: this.#env(env), stdio: ['ignore', 'pipe', 'pipe'] })
+    // The links stand for a build's wrappers. Outside a build, they would try to start or replace a node.
+    const all = this.#env(words.join(' ').includes('hgbuild') ? env : { HG_NODE_STARTED: '1', ...env })
+    const child = spawn(program, args, { cwd: this.work, env: all, stdio: ['ignore', 'pipe', 'pipe'] })
     const text = { stdout: '', stderr: '' }
     for (const stream of ['stdout', 'stderr'] as const) {
       child[stream].setEncoding('utf8').on('data', (chunk: string) => {

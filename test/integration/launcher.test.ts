@@ -734,8 +734,7 @@ for (const [when, play] of DEATHS) {
       await new Promise((resolve) => setImmediate(resolve)) // Lets pending messages be sent.
       agent.die()
     })
-    // As in a build. Outside one, the launcher would ask whether a node of another version has refused it.
-    assert.deepEqual(await bench.call(COMPILE, { HG_NODE_STARTED: '1' }), COMPILED)
+    assert.deepEqual(await bench.call(COMPILE), COMPILED)
     assert.deepEqual(bench.compiles(), ['-c x.c -o x.o'])
     assert.equal(readFileSync(join(bench.work, 'x.o'), 'utf8'), 'by the compiler')
     assert.deepEqual(bench.files(), ['compiles', 'x.o'])
