@@ -13,7 +13,7 @@ import { mustRun, runCommand } from '../../lab/command.ts'
 import { eventually } from '../../lab/eventually.ts'
 import { bringKnownCompilers } from '../../lab/known-compilers.ts'
 import { makeMember } from '../../lab/mesh-member.ts'
-import { workersOf } from '../../lab/nodes.ts'
+import { flushNodes, workersOf } from '../../lab/nodes.ts'
 import { machineEnvironment } from '../oracle/oracle-mesh.ts'
 import { undo } from '../undo.ts'
 import { startRecordingPeer } from './recording-peer.ts'
@@ -125,13 +125,14 @@ test('a marked project stays on this machine however it is compiled', async (t) 
 })
 
 test('a result is no longer served once its project is marked', async (t) => {
-  const { peer, run, build, receives, storedKeys } = await recordedNode(t)
+  const { folder, peer, run, build, receives, storedKeys } = await recordedNode(t)
   await build('user', 'gcc', '-c', 'secret-user.c')
   await receives('store', '')
-  const answers = () => Promise.all(storedKeys().map(peer.find))
-  assert.deepEqual(await answers(), ['hit'])
+  await flushNodes(join(folder, 'state')) // The entries of the result's second keys follow it.
+  const answers = async () => new Set(await Promise.all(storedKeys().map(peer.find)))
+  assert.deepEqual(await answers(), new Set(['hit']))
   await run('secret', HG, 'local-only', 'on')
-  assert.deepEqual(await answers(), ['miss'])
+  assert.deepEqual(await answers(), new Set(['miss']))
 })
 
 test('a build stays local under plain sudo, and when config.toml names a key that the node lacks', async (t) => {
