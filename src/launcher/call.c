@@ -145,6 +145,8 @@ static struct call read_wrapped(char **argv) {
 
 static _Noreturn void run_without_mesh(char **args, const char *why) {
   if (option_setting("HG_QUIET", args) == NULL) dprintf(STDERR_FILENO, "hybridgrid: compiling locally only, %s\n", why);
+  const char *remote = option_setting("HG_REMOTE", args); /* The build may run `hgbuild` itself. */
+  if (remote != NULL) setenv("HG_REMOTE", remote, 1);
   exec_restored(after_options(args));
 }
 
@@ -172,7 +174,8 @@ static struct call read_arguments(char **argv) {
   }
   char **args = argv + 1 + count_options(argv + 1);
   if (is_workspace_wrapper(args)) exec_restored(args);
-  if (*args == NULL || !looks_like_compiler(*args) || names_target(args)) run_through_node(argv + 1);
+  if (*args == NULL || !looks_like_compiler(*args)) run_through_node(argv + 1);
+  if (names_target(args) && all_utf8(argv)) exec_node(argv + 1);
   for (char **arg = argv + 1; arg < args; arg++) setenv(option_variable(*arg), option_value(*arg), 1);
   if (getenv(TARGET_VARIABLE) == NULL) return compile_with(args, true);
   return (struct call){args[0], NO_COMPILER, NULL, args + 1, true, announces_place(args[0]), false, false};

@@ -32,7 +32,7 @@ size_t count_options(char *const *args) {
 
 char **after_options(char **args) {
   while (is_option(*args)) args += option_value(*args) == NULL && strchr(*args, '=') == NULL && args[1] != NULL ? 2 : 1;
-  return args;
+  return *args != NULL && strcmp(*args, "--") == 0 ? args + 1 : args;
 }
 
 const char *option_setting(const char *variable, char **args) {

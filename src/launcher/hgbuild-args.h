@@ -8,7 +8,7 @@ size_t count_options(char *const *args);
 const char *option_variable(const char *option);
 const char *option_value(const char *option);
 
-/* Skips all leading options but `--target`, `--help` and `--version`. */
+/* Skips `--`, and all leading options but `--target`, `--help` and `--version`. */
 char **after_options(char **args);
 
 /* A variable's value, from one of the leading options or from the environment; NULL if it is not set. */

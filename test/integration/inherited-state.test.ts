@@ -34,7 +34,9 @@ test('a build inherits what it would without hgbuild', { skip }, async (t) => {
   }
   await t.test('arguments that are not UTF-8, after options that need Node.js', async () => {
     const script = CALLERS['arguments that are not UTF-8'] ?? ''
-    for (const options of [['--verify'], ['--trace', 'trace.json'], ['--trace=trace.json']])
-      assert.equal(await project.run('bash', '-c', script, 'bash', HGBUILD, ...options, '--quiet'), ' e9\n')
+    for (const options of [['--verify'], ['--trace', 'trace.json'], ['--trace=trace.json'], ['--']])
+      assert.equal(await project.run('bash', '-c', script, 'bash', HGBUILD, '--quiet', ...options), ' e9\n')
+    const show = `NAME=$'\\xe9' "$@" printenv HG_REMOTE`
+    assert.equal(await project.run('bash', '-c', show, 'bash', HGBUILD, '-q', '--verify', '--no-remote'), 'off\n')
   })
 })

@@ -273,7 +273,7 @@ class RememberingTreeBuilder implements TreeBuilder {
 
   async #askCompiler(key: string, invocation: CompileInvocation, context: TreeContext, query: TreeQuery, asked: Asked) {
     const began = this.#components.clock.wallTime()
-    const reportedIncludes = await this.#reportedIncludes.find({ invocation, ...context })
+    const reportedIncludes = await this.#reportedIncludes.find({ ...context, invocation })
     if (reportedIncludes === undefined) return undefined
     const pass = this.#view.passes.begin() // Files may have changed while the compiler read them. Its answer is then not kept.
     const found = this.#finder.find(query, { ...asked, reportedIncludes }, pass)
