@@ -83,6 +83,7 @@ export function withoutPrivate({ history, running, privacy }: SharedActivityComp
         const found = history.job(id)
         const [job] = found ? sharedJobs([found.job]) : []
         if (found === undefined || job === undefined) return undefined
+        if (job.link) return { ...found, job, words: [] } // A linker's options name paths in too many ways.
         // Its command line may name a marked project, for example after `-I`.
         const [program] = found.words
         return program !== undefined && privacy.marksFolders(foldersIn(found.cwd, namedPaths(program, found.words)))

@@ -1,6 +1,6 @@
 import { count, fields, flag, list, nullable, number, type Shaped, text } from '../base/data/shape.ts'
-import { PEERS_MAX, TOOLCHAIN_PATHS_MAX } from '../base/limits/limits.ts'
-import { PEER_FAILURES_MAX, type PeerFailure } from '../execution/serving/peer-failures.ts'
+import { PEER_FAILURES_MAX, PEERS_MAX, TOOLCHAIN_PATHS_MAX } from '../base/limits/limits.ts'
+import type { PeerFailure } from '../execution/serving/peer-failures.ts'
 import { distinctFiles, totalBytes } from '../toolchain/shipping/inventory.ts'
 import type { StoredToolchain } from '../toolchain/shipping/toolchain-store.ts'
 import type { AnyToolchain } from '../toolchain/toolchain.ts'

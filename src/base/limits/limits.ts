@@ -457,3 +457,5 @@ export const QUERY_ANSWERS_MAX = 4_096
 export const QUERY_RETRY_MS = 60_000
 /** Verdicts on compatible compilers: up to six for each pair of compilers and target. */
 export const COMPATIBLE_VERDICTS_MAX = 512
+/** One fault usually hits every compile of a toolchain on a peer, so few pairs tell the whole story. */
+export const PEER_FAILURES_MAX = 8

@@ -6,7 +6,6 @@ import { statStamp } from '../../base/files/file-stamp.ts'
 import { fileView } from '../../base/files/file-view.ts'
 import { ifThere } from '../../base/files/if-there.ts'
 import { PRELOAD_VARIABLE, VOLATILE_VARIABLES } from '../../base/launcher/launcher-constants.ts'
-import { environmentOf } from '../../execution/calls/call.ts'
 import { meshKeyFile } from '../../node/settings/key-location.ts'
 import { nodeCommand } from '../nodes/detach.ts'
 import { AUTOMATIC_NODE_FLAGS } from '../nodes/ensure-node.ts'
@@ -72,11 +71,6 @@ export function environmentDigest(env: readonly string[]): string {
 /** `NAME=value` for each variable that is set, and `NAME` for the others. */
 export function assignments(env: NodeJS.ProcessEnv): readonly string[] {
   return Object.entries(env).map(([name, value]) => (value === undefined ? name : `${name}=${value}`))
-}
-
-/** The reverse of `assignments`. */
-export function parseVariables(env: readonly string[]): Record<string, string> {
-  return Object.fromEntries(environmentOf({ hello: { env } }))
 }
 
 /** The command that follows `hgbuild`'s own options; empty if they are invalid. */

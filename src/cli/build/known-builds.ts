@@ -29,14 +29,20 @@ import {
   isKnownBuild,
   isTypedBuild,
   type KnownBuild,
-  parseVariables,
   routingArguments,
   stampFiles,
   type TypedBuild,
 } from './known-build.ts'
 import { withNinjaJobs } from './ninja-jobs.ts'
 import { showsProgress, withProgress } from './progress-line.ts'
-import { type BuildWithCalls, encodeSavedBuilds, isSavedCall, removeOldFifos, savedCall } from './saved-builds.ts'
+import {
+  type BuildWithCalls,
+  encodeSavedBuilds,
+  isSavedCall,
+  parseVariables,
+  removeOldFifos,
+  savedCall,
+} from './saved-builds.ts'
 
 export interface KnownBuildsComponents extends SavedStateComponents {
   readonly random: Random

@@ -6,6 +6,7 @@ import { added, cleanText, count, fields, list, type Shaped, text } from '../../
 import { allowsRemote, isOff } from '../../base/data/switches.ts'
 import { ifThere, namesIn } from '../../base/files/if-there.ts'
 import { STARTING_FOLDER } from '../../base/launcher/launcher-constants.ts'
+import { environmentOf } from '../../execution/calls/call.ts'
 import { settingsOfRecords } from '../../repeats/published-state.ts'
 import { RecordWriter } from '../../repeats/record-writer.ts'
 import { LIKELY_COMPILER } from '../../status/node-fit.ts'
@@ -16,14 +17,7 @@ import { cmakeCaches, hasOtherCache } from '../wrappers/cmake-launcher.ts'
 import { likelyCompiler } from './build-beginning.ts'
 import { cachesCommands } from './cache-commands.ts'
 import { parseHgbuild } from './hgbuild-options.ts'
-import {
-  assignments,
-  type KnownBuild,
-  parseVariables,
-  stableVariables,
-  stampFiles,
-  type TypedBuild,
-} from './known-build.ts'
+import { assignments, type KnownBuild, stableVariables, stampFiles, type TypedBuild } from './known-build.ts'
 
 // A node that stops leaves its known builds to the launchers (src/launcher/saved-build.c). After a CRC-32 of the rest and the
 // path of the node's log, each build has these blocks:
@@ -140,4 +134,9 @@ export async function savedCall(
     ...(!needsNode && { settings: settingsOfRecords(settings) }),
     cmakeCaches: cmakeCaches(command, cwd),
   }
+}
+
+/** The reverse of `assignments`. */
+export function parseVariables(env: readonly string[]): Record<string, string> {
+  return Object.fromEntries(environmentOf({ hello: { env } }))
 }

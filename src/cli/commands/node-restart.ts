@@ -72,11 +72,18 @@ async function takeOver(context: Context, node: FrozenStatus): Promise<FrozenSta
       throw notRestarted(node, messageOf(error))
     },
   )
-  await endNode(context, node.pid, node)
   // A node without a port stays off the network.
   const flags = [...options.flatMap((each) => wordsFor(...each)), ...(node.port === 0 ? [] : ['--by-hand'])]
   const waiting = (pid: number) => terminal.err(`waiting for the node (process ${pid}) to become ready\n`)
-  return startDetached(context, { ...place, flags, waiting }, interrupted)
+  const replace = async (old: FrozenStatus): Promise<FrozenStatus> => {
+    await endNode(context, old.pid, old)
+    return startDetached(context, { ...place, flags, waiting }, interrupted).catch(async (error) => {
+      const other = await context.ask('status', isFrozenStatus) // A build may have started one in between.
+      if (interrupted.aborted || !other?.leavesWhenIdle || other.pid === old.pid) throw error
+      return replace(other)
+    })
+  }
+  return replace(node)
 }
 
 /** The arguments of `hg node start` that give a setting this value. */

@@ -3,6 +3,7 @@ import { lruCache } from '../../base/collections/lru-cache.ts'
 import { printable } from '../../base/data/printable.ts'
 import { statStamp } from '../../base/files/file-stamp.ts'
 import type { SyncFiles } from '../../base/files/sync-files.ts'
+import { PEER_FAILURES_MAX } from '../../base/limits/limits.ts'
 import type { Logger } from '../../base/log.ts'
 import { inFolder } from '../../base/paths/file-name.ts'
 import type { ActionKey } from '../../cache/digest.ts'
@@ -26,8 +27,6 @@ export interface PeerFailure {
   readonly message: string
 }
 
-/** One fault usually hits every compile of a toolchain on a peer, so few pairs tell the whole story. */
-export const PEER_FAILURES_MAX = 8
 /** Enough for a path and an error message. */
 const MESSAGE_MAX_LENGTH = 300
 /** How much of a peer's diagnostics is searched for the first error. */

@@ -82,7 +82,7 @@ export function coreSpeed(nowMs: () => number): number {
   return Math.round(STEPS / Math.max(0.001, counted))
 }
 
-/** The workload. Exported so that it cannot be optimized away. */
+/** The workload. */
 function walk(table: Int32Array): number {
   let at = 1
   let sum = 0

@@ -85,6 +85,17 @@ test('a later marker hides a project’s jobs, and the builds that have one, unt
   assert.deepEqual(seen(), before)
 })
 
+test('peers do not get a link’s command line', () => {
+  const clock = new SimClock()
+  const history = new History({ clock, cores: 2, log: silentLog, database: tablesInMemory(HISTORY_TABLES) })
+  const shared = withoutPrivate({ history, running: () => [], privacy: { marksFolders: () => false } })
+  const command = ['gcc', '-Wl,-rpath,/secret/lib', 'a.o']
+  const link = { build: undefined, subject: 'a.out', startedAt: 1, compile: false, link: true, phases: { totalMs: 1 } }
+  history.add({ ...link, place: { at: 'cache', name: 'local' } }, { cwd: '/build', command, costMs: 1 })
+  const [{ id = 0 } = {}] = history.jobsSince(0, 1)
+  assert.deepEqual([history.job(id)?.words, shared.history.job(id)?.words], [command, []])
+})
+
 test('the history learns late why a result was not stored, and peers do not learn the header', async () => {
   const clock = new SimClock()
   const history = new History({ clock, cores: 2, log: silentLog, database: tablesInMemory(HISTORY_TABLES) })
