@@ -97,7 +97,7 @@ export class LauncherBench {
   start(words: readonly string[], env: Readonly<Record<string, string>> = {}) {
     const [program = '', ...args] = words
     // The links stand for a build's wrappers. Outside a build, they would try to start or replace a node.
-    const all = this.#env(words.join(' ').includes('hgbuild') ? env : { HG_NODE_STARTED: '1', ...env })
+    const all = this.#env(/hgbuild|dist.launcher/.test(words.join(' ')) ? env : { HG_NODE_STARTED: '1', ...env })
     const child = spawn(program, args, { cwd: this.work, env: all, stdio: ['ignore', 'pipe', 'pipe'] })
     const text = { stdout: '', stderr: '' }
     for (const stream of ['stdout', 'stderr'] as const) {
