@@ -55,6 +55,8 @@ export interface JobPhases {
   readonly queueMs?: number
   readonly sandboxMs?: number
   readonly compileMs?: number
+  /** The CPU time within `compileMs`. */
+  readonly cpuMs?: number
   readonly localMs?: number
   readonly totalMs: number
   /** Set if it was compiled before the build asked for it: how long the build waited. The rest describes that compile. */

@@ -94,6 +94,7 @@ export async function awaitAnswer(
     times.remoteMs = clock.now() - since
     times.queueMs = Math.min(answer.queuedMs, times.remoteMs)
     times.compileMs = Math.min(answer.usage.wallMs, times.remoteMs - times.queueMs)
+    times.cpuMs = Math.min(answer.usage.userMs + answer.usage.systemMs, times.compileMs)
     times.sandboxMs = Math.min(answer.sandboxMs, times.remoteMs - times.queueMs - times.compileMs)
   }
   return outcome

@@ -127,8 +127,8 @@ function longCompile({ timeline: { compiled }, slots }: Facts): readonly Change[
   const others = compiled.filter((each) => each !== longest).sort((a, b) => a.runMs - b.runMs)
   const typicalMs = others[Math.floor(others.length / 2)]?.runMs ?? 0
   // The rest of a remote compile's time is not the source's fault.
-  const { compileMs = longest.runMs } = longest.call.phases
-  const gainMs = Math.min(longest.aloneMs, Math.min(compileMs, longest.runMs) - typicalMs) * (1 - 1 / slots)
+  const { cpuMs = longest.runMs } = longest.call.phases
+  const gainMs = Math.min(longest.aloneMs, Math.min(cpuMs, longest.runMs) - typicalMs) * (1 - 1 / slots)
   const why = `the build waited ${seconds(longest.aloneMs)} for ${longest.call.subject} alone`
   return [{ code: 'long-compile', gainMs, why, remedy: CHANGE_ADVICE['split-source'] }]
 }

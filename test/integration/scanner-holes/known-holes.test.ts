@@ -138,7 +138,8 @@ suite('a node that may use 500 MiB', { skip: group === undefined && 'needs a con
   }
 
   test('caches a source with nearly the most files, and leaves one with more to the compiler', async () => {
-    assert.equal((await repeat(manyHeaders(INCLUDE_CLOSURE_FILES_MAX - 100))).cache, 'local')
+    const job = await repeat(manyHeaders(INCLUDE_CLOSURE_FILES_MAX - 100))
+    assert.equal(job.cache, 'local', JSON.stringify(job))
     assert.equal((await repeat(manyHeaders(INCLUDE_CLOSURE_FILES_MAX))).reason, 'input-too-large')
   })
 })

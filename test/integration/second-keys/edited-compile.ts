@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { JobStatus } from '../../../src/status/job-listing.ts'
 import { FIRST_COMPILES_MAX } from '../../../src/tools/cc/second-keys/attempts.ts'
@@ -28,11 +28,15 @@ export class EditedProject {
     this.node = node
   }
 
-  /** Texts have one character per byte. */
+  /** Texts have one character per byte. All files get one time, which gcc compares for `#pragma once`. */
   write(files: Readonly<Record<string, string>>): void {
+    let time: Date | undefined
     for (const [name, text] of Object.entries(files)) {
-      mkdirSync(dirname(join(this.cwd, name)), { recursive: true })
-      writeFileSync(join(this.cwd, name), text, 'latin1')
+      const path = join(this.cwd, name)
+      mkdirSync(dirname(path), { recursive: true })
+      writeFileSync(path, text, 'latin1')
+      time ??= new Date(Math.floor(statSync(path).mtimeMs))
+      utimesSync(path, time, time)
     }
   }
 

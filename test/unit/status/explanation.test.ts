@@ -104,6 +104,15 @@ test('one compile needs no more machines, even if it had to start again', () => 
   assert.equal(explainBuild(build).bestChange, null)
 })
 
+test('a source is not blamed for the time in which a busy peer did other things', () => {
+  const adviceFor = (cpuMs: number) => {
+    const phases = { totalMs: 9000, remoteMs: 8900, compileMs: 8800, cpuMs }
+    return explainBuild({ ...play({}), endedAt: 9000, calls: [call('a.c', 0, 9000, { peer: 'pc', phases })] })
+  }
+  assert.equal(adviceFor(8000).bestChange?.code, 'long-compile')
+  assert.equal(adviceFor(20).bestChange, null)
+})
+
 test('cargo with one job needs more jobs before peers can help', () => {
   const facts = { subject: 'src/lib.rs (rustc)', reason: 'unknown-option' }
   const build = { ...play({ jobs: 1, command: 'cargo build -j1', facts }), self: { name: 'mac', cores: 2 } }

@@ -1,4 +1,5 @@
 import { preprocessedFiles } from '../../../action/line-markers.ts'
+import { nextTurn } from '../../../base/clock.ts'
 import { lineEnd } from './comments.ts'
 import type { FileFacts } from './source-digest.ts'
 import type { SourceLines } from './source-lines.ts'
@@ -55,13 +56,15 @@ const MARKER = /^# (\d+) "((?:[^"\\]|\\.)*)"((?: \d)*)\r?$/
 const MACRO = /^#(?:define|undef) ([^\s(]+)/
 const LOOKUP = /^#\w+ (.*) \/\* clang -E -dI \*\/\r?$/
 const PREDEFINED = /^<(?:built-in|command[ -]line)>$/
+/** A marker may have a file read and parsed. Thousands in a row would keep the node from answering its launchers. */
+const MARKERS_PER_TURN = 512
 
 /** Splits the output of `-E -dD` into code and macros, each with its origin. Undefined if that does not fit the files. */
-export function readText(text: string, open: OpenFile) {
+export async function readText(text: string, open: OpenFile) {
   const pieces: Piece[] = []
   const lookups: PrintedLookup[] = []
   let inclusion: Inclusion | undefined
-  let [line, flags] = [0, '']
+  let [line, flags, markers] = [0, '', 0]
   for (let at = 0; at < text.length; line += 1) {
     const source = inclusion?.file?.source
     // The lines of a file that counts as a whole are taken together.
@@ -72,6 +75,7 @@ export function readText(text: string, open: OpenFile) {
     for (let end = piece.indexOf('\n'); end !== -1; end = piece.indexOf('\n', end + 1)) line += 1
     const marker = piece.startsWith('# ') ? MARKER.exec(piece) : null
     if (marker !== null) {
+      if (++markers % MARKERS_PER_TURN === 0) await nextTurn()
       const [, number = '', name = '', given = ''] = marker
       inclusion = afterMarker(inclusion, { marker: piece, name, flags: given }, open)
       if (inclusion === undefined) return undefined

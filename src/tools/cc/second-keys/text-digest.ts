@@ -25,7 +25,7 @@ import {
 import { usedMacros } from './used-macros.ts'
 
 /** What a compiler reads, without the numbers of the lines. */
-export type TextDigest = Readonly<NonNullable<ReturnType<typeof textDigest>>>
+export type TextDigest = Readonly<NonNullable<Awaited<ReturnType<typeof textDigest>>>>
 
 export interface TextDigestInit {
   /** The output of `-E -dD`, with one character per byte. */
@@ -44,10 +44,10 @@ export interface TextDigestInit {
  * Tokens alone do not decide a compile's result. So this also covers each line of code as it is written, and the macros that
  * it may expand. System headers count as a whole. Undefined if the text does not fit the files.
  */
-export function textDigest(init: TextDigestInit) {
+export async function textDigest(init: TextDigestInit) {
   const { text, sources, rename, rules } = init
   const opened = new Map<number, OpenedFile>()
-  const printed = readText(text, (name, isSystem) => {
+  const printed = await readText(text, (name, isSystem) => {
     const index = init.find(name)
     const file = index === undefined ? undefined : (opened.get(index) ?? openFile(init, index, isSystem))
     if (file !== undefined) opened.set(file.index, file)

@@ -51,7 +51,7 @@ export async function preprocessForKeys(
   const find = fileFinder(sources, { cwd: call.hello.cwd, realPath: (path) => disk.realPath(path) ?? path })
   const renamingSearchPath = compile.renamesFiles ? invocation.options.flatMap(({ path }) => path ?? []) : undefined
   const declaresBuiltinsLate = FAMILIES[family].preprocessed.missesOptionPragmas
-  const read = textDigest({ text, sources, find, rename, rules, renamingSearchPath, declaresBuiltinsLate })
+  const read = await textDigest({ text, sources, find, rename, rules, renamingSearchPath, declaresBuiltinsLate })
   // While a guess is preprocessed, other recipes may create a header and remove it again.
   const isDoubtful = read?.testsForHeaders && call.guess?.asked !== undefined
   if (read === undefined || isDoubtful || !(await check.areInputsUnchanged())) return undefined

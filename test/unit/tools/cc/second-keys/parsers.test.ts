@@ -3,7 +3,8 @@ import { test } from 'node:test'
 import { sha256 } from '../../../../../src/base/data/digest.ts'
 import { readingsWithoutComments } from '../../../../../src/tools/cc/includes/without-comments.ts'
 import { findComments } from '../../../../../src/tools/cc/second-keys/comments.ts'
-import { digestWithoutComments } from '../../../../../src/tools/cc/second-keys/source-digest.ts'
+import { readText } from '../../../../../src/tools/cc/second-keys/read-text.ts'
+import { digestWithoutComments, fileFacts } from '../../../../../src/tools/cc/second-keys/source-digest.ts'
 import { sourceLines } from '../../../../../src/tools/cc/second-keys/source-lines.ts'
 import { textDigest } from '../../../../../src/tools/cc/second-keys/text-digest.ts'
 import { SimRandom } from '../../../../sim/random.ts'
@@ -81,7 +82,7 @@ test('the lines of a source lose nothing but comments and spaces at their ends',
   }
 })
 
-test('whatever its line markers say, a preprocessed text has no digest or one that covers its tokens', () => {
+test('whatever its line markers say, a preprocessed text has no digest or one that covers its tokens', async () => {
   const markers = [
     '1 "a.c"',
     '2 "a.c" 1',
@@ -106,10 +107,20 @@ test('whatever its line markers say, a preprocessed text has no digest or one th
     })
   let read = 0
   for (const text of randomTexts(pieces)) {
-    const digest = digestOf(text)?.digest
+    const digest = (await digestOf(text))?.digest
     if (digest === undefined || !text.includes('W')) continue
     read += 1
-    assert.notEqual(digestOf(text.replace('W', 'other'))?.digest, digest, JSON.stringify(text))
+    assert.notEqual((await digestOf(text.replace('W', 'other')))?.digest, digest, JSON.stringify(text))
   }
   assert.ok(read > 0)
+})
+
+test('other events are handled while a text with thousands of files is read', async () => {
+  let isHandled = false
+  setImmediate(() => (isHandled = true))
+  const text = `# 1 "a.c"\n${'# 1 "b.h" 1\n# 2 "a.c" 2\n'.repeat(2000)}`
+  const facts = fileFacts(sourcesOf(''), 0)
+  assert.ok(facts)
+  assert.ok(await readText(text, () => ({ index: 0, isSystem: true, facts, source: undefined, printed: new Set() })))
+  assert.ok(isHandled)
 })
