@@ -5,6 +5,7 @@ import { bucketSuite } from './bucket.ts'
 import { buildStartSuite } from './build-start.ts'
 import { commandsSuite } from './commands.ts'
 import { cudaSuite } from './cuda.ts'
+import { dailyUseSuite } from './daily-use.ts'
 import { DESK_SUITES } from './desk.ts'
 import { FIRST_HITS_SUITES } from './first-hits.ts'
 import { historiesSuite } from './histories.ts'
@@ -34,6 +35,7 @@ export const OTHER_SUITES: readonly Suite[] = [
   incrementalSuite,
   noPeers,
   buildStartSuite,
+  dailyUseSuite,
   memory,
   worktree,
   ...FIRST_HITS_SUITES,
