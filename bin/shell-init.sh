@@ -8,8 +8,18 @@ _hybridgrid_run() {
 }
 for _hybridgrid_tool in make ninja cmake cargo; do
   # A function of your own stays, and a tool that is not installed stays missing.
-  if command -v "$_hybridgrid_tool" >/dev/null && ! typeset -f "$_hybridgrid_tool" >/dev/null; then
+  if [ "${BASH_VERSION-}${ZSH_VERSION-}" ] && command -v "$_hybridgrid_tool" >/dev/null &&
+    ! typeset -f "$_hybridgrid_tool" >/dev/null; then
     eval "function $_hybridgrid_tool { _hybridgrid_run $_hybridgrid_tool \"\$@\"; }"
   fi
 done
 unset _hybridgrid_tool
+# zsh's `which` would print these functions, where a command such as -DCMAKE_MAKE_PROGRAM=$(which ninja) needs a path.
+if [ "${ZSH_VERSION-}" ] && ! typeset -f which >/dev/null; then
+  eval 'function which { (
+    for tool in make ninja cmake cargo; do
+      if [[ ${functions[$tool]-} == *_hybridgrid_run* ]]; then unfunction $tool; fi
+    done
+    builtin which "$@"
+  ) }'
+fi

@@ -56,6 +56,7 @@ suite('builds without `hgbuild` in front', () => {
       assert.equal((await run(`make -s show 'A=two  words' B='*'`)).stdout, '[two  words][*]')
       assert.equal((await run('make fail')).exitCode, 2)
       assert.equal((await run('make', own)).stdout, 'own\n')
+      assert.equal((await run('which make')).stdout, await mustRun(['which', 'make'], options))
       for (const script of ['command make', 'export PATH=/usr/bin:/bin; make']) {
         const { exitCode, stderr } = await run(script)
         assert.deepEqual([exitCode, stderr], [0, ''], script)
@@ -100,6 +101,12 @@ suite('builds without `hgbuild` in front', () => {
     await run('function make { "own" }')
     assert.match(await run('make'), /^own$/m)
     assert.match(await run('"errors: $($Error.Count)"'), /^errors: 0$/m)
+  })
+
+  test('a shell without `function` that shares the profile stays as it is', async () => {
+    const script = 'eval "$(hg shell-init)"; command -v make'
+    const { stdout, stderr } = await runCommand(['dash', '-c', script], await project('dash', BIN))
+    assert.deepEqual([stdout[0], stderr], ['/', ''])
   })
 
   test('the script is the same if Node.js prints it', async () => {
