@@ -166,6 +166,17 @@ suite('a team that follows `hg cache share`', {
     assert.deepEqual(['/src', '/home/src'].map(mappedName), ['/mapped/project-src', '/mapped/src'])
   })
 
+  test('a worktree gets the name of its main checkout', async () => {
+    const [user] = team.checkOut()
+    user.write({ Makefile: 'all:\n' })
+    await user.run('git init -q; git add Makefile; git -c user.name=a -c user.email=a@example.com commit -qm a')
+    const nameAfter = async (script: string) =>
+      /\/mapped\/[\w-]+/.exec(await user.run(`${script}; hg cache share`))?.[0]
+    const main = await nameAfter('true')
+    assert.ok(main)
+    assert.equal(await nameAfter('git worktree add -q ../other-tree; cd ../other-tree'), main)
+  })
+
   test('lldb accepts its lines before the first build', async () => {
     const [user] = team.checkOut()
     user.write({ [CMAKE.file]: CMAKE.text })

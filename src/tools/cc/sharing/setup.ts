@@ -61,7 +61,9 @@ const hasMaps = (file: string) => MAPPED_NAME.test(textOf(file))
 
 /** The checkout's name in objects. It must not end with the real path, as `/mapped/src` would, or no result could move. */
 export function mappedName(source: string): string {
-  const project = basename(source).replace(/[^\w.-]/g, '_')
+  // A worktree takes the name of its main checkout.
+  const main = /^gitdir: .*?([^/]+)\/\.git\/worktrees\//.exec(textOf(join(source, '.git')))?.[1]
+  const project = (main ?? basename(source)).replace(/[^\w.-]/g, '_')
   return `/mapped/${project}`.endsWith(source) ? `/mapped/project-${project}` : `/mapped/${project}`
 }
 
