@@ -52,12 +52,12 @@ export class PreviousActions {
     this.#secondKeyHits.set(key, true)
   }
 
-  /** Records a hit as the step's latest action. If a second key has led to it, returns what has changed without effect. */
-  explainHit(step: BuildStep, key: string, action: ActionFacts): MissReason | undefined {
-    const isSecond = this.#secondKeyHits.delete(key)
-    const change = isSecond ? missReason(factsOf(this.#actions.get(nameOf(step))), action) : undefined
+  /** Records a hit as the step's latest action. Says what has changed if it was compiled on save, or found by a second key. */
+  explainHit(step: BuildStep, key: string, action: ActionFacts, isFromSave: boolean) {
+    const isChanged = this.#secondKeyHits.delete(key) || isFromSave
+    const change = isChanged ? missReason(factsOf(this.#actions.get(nameOf(step))), action) : undefined
     this.remember(step, action)
-    return change
+    return change && (isFromSave ? { savedChange: change } : { noEffect: change })
   }
 
   /** Whether to ask the mesh if a colleague has compiled the same files. */

@@ -93,4 +93,13 @@ suite('after a build, a change to a header, another build and a command without 
     assert.equal((await json('headers')).headers.length, 3)
     assert.deepEqual(await served(), [])
   })
+
+  test('with `--ahead off`, what is not known is not shown as zero', async () => {
+    await stopLoopbackNodes([node])
+    node = await startLoopbackNode(folder, 'node', { flags: ['--ahead', 'off'] })
+    assert.match(await hg('headers'), / 1 +3 +- +- +include\/base\.h\n$/)
+    assert.match(await hg('why', 'base.h'), /is not known\.\nSo far, 1 change caused 3 compiles/)
+    const { stderr } = await runCommand([HG, 'why', 'still.h'], { cwd, env: node.env })
+    assert.match(stderr, /no recent compile is known to have read still\.h\n.*`ahead` is off/)
+  })
 })

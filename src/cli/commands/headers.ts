@@ -38,12 +38,7 @@ export const headers: Command = {
     const paint = paintFor(terminal.columns, env)
     if (argument !== undefined) {
       const details = await findHeader(context, argument)
-      if (details === null)
-        throw new CommandError(
-          EXIT.failed,
-          `no recent compile has read ${argument}`,
-          '`hg headers` lists those that did',
-        )
+      if (details === null) throw unknownHeader(argument)
       terminal.out(flags.json === true ? `${JSON.stringify(details)}\n` : headerText(details, cwd, paint))
       return EXIT.ok
     }
@@ -58,6 +53,11 @@ export const headers: Command = {
   },
 }
 
+export function unknownHeader(name: string): CommandError {
+  const hint = 'the node notes which of a project’s own headers are read, unless `ahead` is off'
+  return new CommandError(EXIT.failed, `no recent compile is known to have read ${name}`, hint)
+}
+
 /** Takes a path, or else the end of one. */
 export async function findHeader({ ask, cwd }: Context, name: string): Promise<HeaderDetails | null> {
   const lookUp = (header: string) => ask('header', nullable(isHeaderDetails), { header }, ANSWER_MAX_MS)
@@ -70,15 +70,17 @@ function headersTable(ranked: readonly HeaderCost[], cwd: string, paint: Paint):
   const head = ['SPENT', 'CHANGES', 'COMPILES', 'NEXT CHANGE', 'READ BY', 'HEADER']
   const rows = ranked.map(({ path, changes, compiles, spentMs, readers, readersMs }) => [
     ...[elapsed(spentMs), String(changes), String(compiles)],
-    ...[elapsed(readersMs), String(readers), shown(path, cwd)],
+    ...(readers === 0 ? ['-', '-'] : [elapsed(readersMs), String(readers)]),
+    shown(path, cwd),
   ])
   return textTable([head.map((text) => ({ text, paint: paint.muted })), ...rows])
 }
 
 export function headerText({ header, chains }: HeaderDetails, cwd: string, paint: Paint): string {
   const { path, changes, compiles, spentMs, readers, readersMs } = header
+  const now = ` of ${counted(readers, 'compile')}. A change would cost up to ${elapsed(readersMs)}.`
   const lines = [
-    `${paint.strong(printable(shown(path, cwd)))} is a header of ${counted(readers, 'compile')}. A change would cost up to ${elapsed(readersMs)}.`,
+    `${paint.strong(printable(shown(path, cwd)))} is a header${readers > 0 ? now : '. Which compiles read it now is not known.'}`,
     `So far, ${counted(changes, 'change')} caused ${counted(compiles, 'compile')}, which took ${elapsed(spentMs)}.`,
   ]
   const head = ['TIME', 'SOURCES', 'SUCH AS', 'INCLUDE IT'].map((text) => ({ text, paint: paint.muted }))

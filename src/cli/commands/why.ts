@@ -15,7 +15,7 @@ import { type Command, type Context, JSON_FLAG } from '../command.ts'
 import { CommandError, EXIT, noNode } from '../exit-codes.ts'
 import { type Paint, PLAIN, paintFor } from '../terminal/paint.ts'
 import { dayAndTime, elapsed } from '../terminal/wording.ts'
-import { findHeader, headerText } from './headers.ts'
+import { findHeader, headerText, unknownHeader } from './headers.ts'
 import { whyBuild } from './why-build.ts'
 
 /** Nobody waits for an edit that compiles sooner. */
@@ -56,6 +56,7 @@ export const why: Command = {
       return EXIT.ok
     }
     if (!job && !guess) {
+      if (/\.h(?:h|pp|xx)?$/.test(argument)) throw unknownHeader(argument)
       if (/(?<!\b(?:lib|main|build))\.rs$/.test(argument))
         throw new CommandError(
           EXIT.failed,

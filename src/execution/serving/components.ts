@@ -54,6 +54,8 @@ export interface CommonComponents {
 /** What the steps of `serve` use of a node. */
 export interface ServingComponents extends CommonComponents {
   readonly namedPaths: NamedPathsOf
+  /** Knows which results were compiled when a file was saved. */
+  readonly buildObserver?: { hasMade?(key: ActionKey): boolean }
   readonly reasonText: (reason: LocalReason, tool: ToolName, cause?: string) => ReasonText
 
   readonly cache: Pick<

@@ -2,26 +2,18 @@ import { disposable } from '../../base/async/disposable.ts'
 import { loaded } from '../../base/data/content.ts'
 import { STDOUT_NAME } from '../../base/paths/file-name.ts'
 import type { CompileResult } from '../../cache/compile-result.ts'
-import type { ActionKey } from '../../cache/digest.ts'
 import type { Declined, Finished, Job, LocalResult, Result } from '../../contract/action.ts'
 import type { LauncherCall } from '../calls/call.ts'
 import { announcedPlace } from '../calls/job-log.ts'
 import { printAll, showsOrder } from '../calls/launcher-connection.ts'
-import type { Privacy } from '../privacy/privacy.ts'
-import type { Withheld } from './components.ts'
+import type { ServingComponents, Withheld } from './components.ts'
 import type { JobDestinations } from './job-destinations.ts'
-
-export interface DeliveryComponents {
-  readonly privacy: Pick<Privacy, 'noteOutputs'>
-  /** Knows which results were compiled when a file was saved. */
-  readonly buildObserver?: { hasMade?(key: ActionKey): boolean }
-}
 
 type LauncherJob = Job & { readonly call: LauncherCall }
 
 /** Ends a job's launcher with a result, and releases the result's files. If that is declined, nothing was printed. */
 export async function deliver(
-  { privacy, buildObserver }: DeliveryComponents,
+  { privacy, buildObserver }: Pick<ServingComponents, 'privacy' | 'buildObserver'>,
   job: LauncherJob,
   to: Pick<JobDestinations, 'whyPrivate'>,
   made: Result | LocalResult,

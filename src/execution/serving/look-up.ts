@@ -98,20 +98,21 @@ function searchOf(
 }
 
 function noteHit(
-  { previousActions, compileLookups, nameOf }: ServingComponents,
+  { previousActions, compileLookups, nameOf, buildObserver }: ServingComponents,
   { policy, steps }: Job,
   { key, step, description }: ActionIdentity,
   { result, exitCode, from, alternative, endClaim }: Hit,
 ): Result {
   if (endClaim !== undefined) previousActions.noteSecondKeyHit(key)
   const isOfBuild = step !== undefined && policy.priority === 'build'
-  const noEffect = isOfBuild ? previousActions.explainHit(step, key, description) : undefined
+  const isFromSave = buildObserver?.hasMade?.(key) === true
+  const change = isOfBuild ? previousActions.explainHit(step, key, description, isFromSave) : undefined
   if (isOfBuild && from !== undefined) compileLookups.note(true)
   const name = from === undefined ? 'local' : nameOf(from)
   const { producer } = result
   return {
     kind: 'result',
-    place: { at: 'cache', name, ...(producer && { producer }), ...(noEffect && { noEffect }), ...alternative?.madeBy },
+    place: { at: 'cache', name, ...(producer && { producer }), ...change, ...alternative?.madeBy },
     produced: { result, exitCode, format: steps.reader.format, readFrom: undefined },
   }
 }

@@ -1,7 +1,7 @@
 import type { Finished, Outcome, Run } from '../../contract/action.ts'
 import type { CallJob } from '../../contract/tool.ts'
 import type { ServingComponents } from './components.ts'
-import { type DeliveryComponents, deliver, withhold } from './deliver.ts'
+import { deliver, withhold } from './deliver.ts'
 import { explainMiss } from './explain-miss.ts'
 import { destinationsOf, type JobDestinations } from './job-destinations.ts'
 import { lookUp } from './look-up.ts'
@@ -11,7 +11,7 @@ import { runOnPeers } from './run-on-peers.ts'
 import type { Search } from './search.ts'
 import { checkResult, storeResult } from './store.ts'
 
-export type ServeComponents = ServingComponents & DeliveryComponents & { readonly lookAhead?: LookAhead | undefined }
+export type ServeComponents = ServingComponents & { readonly lookAhead?: LookAhead | undefined }
 
 /** Keeps the table of guesses: the runs that have begun before their calls. */
 export interface LookAhead {

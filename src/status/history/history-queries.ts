@@ -119,7 +119,7 @@ const MISS = /^header-changed: (.*?)(?: and \d+ more)?$/s
 export function selectHeaderChanges(tables: Tables): readonly HeaderChanges[] {
   const rows = tables.all(
     `SELECT miss, build, count(*) AS compiles, total(cost_ms) AS ms FROM jobs
-    WHERE compile AND at != 'cache' AND miss GLOB 'header-changed: *' GROUP BY miss, build`,
+    WHERE compile AND (at != 'cache' OR on_save) AND miss GLOB 'header-changed: *' GROUP BY miss, build`,
   )
   const byHeader = Map.groupBy(rows, ({ miss }) => MISS.exec(String(miss))?.[1] ?? '')
   return Array.from(byHeader, ([path, all]) => ({

@@ -30,7 +30,7 @@ export function toRow(record: JobRecord, { cwd, output, costMs, isPrivate, asked
   const { startedAt, subject, place, miss, phases } = record
   const hit = place.at === 'cache' ? place : undefined
   const producer = place.at === 'peer' ? { id: place.peer, name: place.name } : hit?.producer
-  const change = miss ?? hit?.noEffect
+  const change = miss ?? hit?.savedChange ?? hit?.noEffect
   return {
     build: record.build ?? null,
     started_at: startedAt,

@@ -32,7 +32,7 @@ export function toJob(row: Row): JobStatus {
     reason: textOrNull(reason),
     ...(at === 'here' && typeof name === 'string' && causeFields(name)),
     miss: at === 'cache' ? null : textOrNull(miss),
-    ...(at === 'cache' && typeof miss === 'string' && { noEffect: miss }),
+    ...(at === 'cache' && row['on_save'] !== 1 && typeof miss === 'string' && { noEffect: miss }),
     ...(noTree && { noTree }),
     ...(uncached && { uncached }),
     exitCode: numberOrNull(exit_code),

@@ -17,6 +17,7 @@ import { type Edited, EditedProject } from './edited-project.ts'
 /** A seed's edits; `HG_EDITS=100` takes some minutes. */
 const EDITS = Number(process.env['HG_EDITS'] ?? 8)
 const PAUSE_MAX_MS = 1_500
+const HG = join(import.meta.dirname, '../../../bin/hg')
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'hg-ahead-')))
 let mesh: AheadMesh
@@ -42,6 +43,10 @@ test('what a saved header changes is ready before the next build begins', async 
   await mesh.compiled(5)
   assert.match(await built(project), /5 compiles: 5 cached \(5 compiled on save\)/)
   assert.equal((await mesh.ahead())['used'], 5)
+
+  const options = { cwd: project.path, env: mesh.env }
+  const { header } = JSON.parse(await mustRun([HG, 'headers', 'include/all.h', '--json'], options))
+  assert.deepEqual([header.changes, header.compiles], [1, 5], '`hg headers` counts those compiles')
 })
 
 test('whoever watches is told of errors where they are, as the compiler tells them', async () => {
