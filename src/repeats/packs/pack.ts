@@ -62,6 +62,7 @@ export const NEXT_PACKS_MAX = 4
 
 const writer = new RecordWriter()
 const CHECKS_MAX = 2 ** 16
+const REFUSALS_PER_SEARCH = PACK_PARTS_MAX / 16
 const INDEX_ENTRY_BYTES = PART_NAME_BYTES + 3 * 4
 const STATE_NAMES = new Map(Object.entries(PART_STATES).map(([name, code]) => [code as number, name as PartState]))
 
@@ -84,6 +85,7 @@ export class Pack {
   #parts = new Map<string, readonly Part[]>()
   #next: readonly Sha256Hex[] = []
   #count = 0
+  #refusals = 0
   #partBytes = 0
   #encodedTable: Encoded | undefined
 
@@ -198,6 +200,11 @@ export class Pack {
       const kept = versions.filter((part) => !isRemoved(part))
       if (kept.length < versions.length) this.#set(name, kept)
     }
+  }
+
+  /** Like `remove`, after a part was refused. A pack that stays full is searched only now and then. */
+  makeRoom(isRemoved: (part: Part) => boolean): void {
+    if (this.#refusals++ % REFUSALS_PER_SEARCH === 0) this.remove(isRemoved)
   }
 
   encode(): Buffer {

@@ -64,7 +64,7 @@ export function writePart(
   const pack = packs.open(set.pack)
   const add = () => pack.add({ name: set.part, state: 'ready', local, details }, checks)
   if (add() === undefined) {
-    pack.remove((part) => !records.hasResult(part.details.key))
+    pack.makeRoom((part) => !records.hasResult(part.details.key))
     if (add() === undefined) return undefined
   }
   packs.save(pack, 'soon')

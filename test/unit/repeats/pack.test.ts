@@ -53,6 +53,16 @@ test('a full pack takes no new call, but still a new version of a known one', ()
   assert.equal(pack.parts().length, PACK_PARTS_MAX)
 })
 
+test('a pack that stays full is not searched for each refused part, but gets room in the end', () => {
+  const pack = new Pack(NAME)
+  for (let call = 0; call < PACK_PARTS_MAX; call += 1) pack.add(part(call), [])
+  let looks = 0
+  for (let refused = 0; refused < PACK_PARTS_MAX; refused += 1) pack.makeRoom(() => ++looks < 0)
+  assert.ok(looks > 0 && looks <= 16 * PACK_PARTS_MAX, `${looks} looks`)
+  for (let refused = 0; refused < PACK_PARTS_MAX; refused += 1) pack.makeRoom(() => true)
+  assert.ok(pack.add(part(-1), []))
+})
+
 test('a pack stays readable, however large the local sections of its parts are', () => {
   const pack = new Pack(NAME)
   const local = new Uint8Array(PACK_MAX_BYTES / 20)
