@@ -19,6 +19,8 @@ export function tuneV8(v8Version: string = process.versions.v8, memory: number =
   setFlagsFromString('--invocation-count-for-turbofan=30000 --invocation-count-for-osr=5000')
   // On busy cores, finished jobs of the middle tier would pile up. Its threads then keep 30 MB more.
   setFlagsFromString('--no-maglev-destroy-on-background')
+  // V8 would put a call's short-lived objects among those that the caches keep. Their gaps take 40 MB in a large build.
+  setFlagsFromString('--no-allocation-site-pretenuring')
   // The main thread has its heap by now. Other threads would take the same sizes, which costs each 15 MB.
   setFlagsFromString('--min-semi-space-size=1 --max-semi-space-size=1 --initial-old-space-size=0')
   if (isLarge) countBuffersAsHeap()
