@@ -37,7 +37,9 @@ test('a small machine lets them be searched for, and keeps its memory', () => {
 })
 
 test('garbage is collected before the heap has grown to a multiple of its live data', () => {
-  const script = `const kept = []
+  // Incremental marking depends on timing. Without it, V8 checks its limit only when it allocates in the old generation.
+  const script = `process.getBuiltinModule('node:v8').setFlagsFromString('--allocation-site-pretenuring')
+    const kept = []
     let peak = 0
     for (let i = 0; i < 900_000; i += 1) {
       kept[i % 120_000] = new Array(125).fill(i)
@@ -47,6 +49,14 @@ test('garbage is collected before the heap has grown to a multiple of its live d
   const liveBytes = 120_000 * 1_050
   const peak = Number(trace('--no-incremental-marking', script, [v8, LARGE_MACHINE_BYTES]).stdout)
   assert.ok(peak > liveBytes && peak < 1.8 * liveBytes, `${peak} bytes`)
+})
+
+test('objects start in the young generation, even if those from the same place have survived', { skip }, () => {
+  const script = 'const kept = []; for (let i = 0; i < 60_000; i += 1) kept[i] = new Array(125).fill(i)'
+  const decisions = (settings?: Parameters<typeof trace>[2]) =>
+    trace('--trace-pretenuring-statistics', script, settings).stdout
+  assert.match(decisions(), /=> tenure/)
+  assert.doesNotMatch(decisions([v8, LARGE_MACHINE_BYTES]), /=> tenure/)
 })
 
 test('a later V8, whose flags are unknown, keeps its defaults and prints nothing', () => {
