@@ -40,9 +40,9 @@ export function buildSystem(suite: Suite): Promise<string> {
   ])
 }
 
-/** The root directory of a system without compiler, assembler or headers. Made once. */
+/** The root directory of a system without compiler, assembler or headers. Node.js needs libatomic. Made once. */
 export function bareSystem(): Promise<string> {
-  return bootstrap('bare', 'bookworm', ['--variant=apt', '--include=acct,mount,passwd'])
+  return bootstrap('bare', 'bookworm', ['--variant=apt', '--include=acct,libatomic1,mount,passwd'])
 }
 
 async function bootstrap(name: string, suite: Suite, options: readonly string[]): Promise<string> {

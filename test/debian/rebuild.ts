@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemClock } from '../../src/base/clock.ts'
 import { agentOf } from '../../src/cli/agent-client.ts'
@@ -95,7 +95,8 @@ export async function rebuild(trial: Trial, { work, logs }: RebuildFolders): Pro
   } finally {
     for (const [name, machine] of Object.entries({ client, worker })) {
       await machine?.stop()
-      if (machine && worker) cpSync(machine.path(join(STATE, 'logs/node.log')), join(logs, `${name}-node.log`))
+      const log = machine?.path(join(STATE, 'logs/node.log'))
+      if (log !== undefined && existsSync(log)) cpSync(log, join(logs, `${name}-node.log`))
     }
   }
 }
