@@ -50,6 +50,12 @@ const SOURCES: readonly HeadlineSource[] = [
     table: cold,
     rivals: { plain: 'plain make' },
   },
+  {
+    work: 'CPython from scratch on the simulated desk, with `--compatible`',
+    suite: 'desk-cpython',
+    table: cold,
+    rivals: { plain: 'plain make' },
+  },
   { work: 'Linux’s tinyconfig from the cache', suite: 'linux', table: clean, rivals: { ccache: 'ccache' } },
   {
     work: 'curl from the cache, with `--cache-commands`',
