@@ -27,6 +27,9 @@ const AT_ONCE = availableParallelism() + 1
 const SHARED = mkdtempSync(join(tmpdir(), 'hg-tests-'))
 process.once('exit', () => rmSync(SHARED, { recursive: true, force: true }))
 
+// An ordinary user's PATH lacks programs such as chroot, which also work in a user namespace.
+if (process.platform === 'linux' && process.getuid?.() !== 0) process.env['PATH'] += ':/usr/sbin:/sbin'
+
 /** For every command. `test/lab/runner-environment.ts` passes some of them on to the nodes that tests start. */
 const VARIABLES = {
   HG_TEST_COMPILERS: SHARED,
