@@ -89,6 +89,7 @@ const ISOLATED = [
 
 /** Why this machine cannot run a replay; false if it can. */
 export function replayObstacle(): string | false {
+  if (process.getuid?.() !== 0) return 'the replay needs root'
   return namespacesMissing() || (!(process.arch === 'x64' && existsSync(DATA)) && 'the replay needs Debian on x64')
 }
 
