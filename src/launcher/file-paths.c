@@ -13,13 +13,14 @@
 #include "text.h"
 
 /*
- * Only a file or symlink may be replaced, not a device, pipe or directory. Sets the mode to 0 if the path does not
- * exist.
+ * Only a symlink or a writable file may be replaced. Compilers differ in what they do with anything else, such as a
+ * read-only file. Sets the mode to 0 if the path does not exist.
  */
 static int check_target(const char *path, struct stat *existing) {
   existing->st_mode = 0;
   if (lstat(path, existing) < 0) return errno == ENOENT ? 0 : errno;
-  return S_ISREG(existing->st_mode) || S_ISLNK(existing->st_mode) ? 0 : EINVAL;
+  if (!S_ISREG(existing->st_mode)) return S_ISLNK(existing->st_mode) ? 0 : EINVAL;
+  return faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) == 0 || errno == ENOENT ? 0 : errno;
 }
 
 static bool is_written_into(uint32_t mode, const struct stat *existing) {
@@ -27,10 +28,10 @@ static bool is_written_into(uint32_t mode, const struct stat *existing) {
   return S_ISREG(existing->st_mode) && (mode & keeps) != 0;
 }
 
-/* Copies the existing file's mode. Fails if that file is read-only or has another owner, leaving it to the compiler. */
-static int preserve_permissions(int fd, const char *path, const struct stat *existing) {
+/* Copies the existing file's mode. Fails if that file has another owner, leaving it to the compiler. */
+static int preserve_permissions(int fd, const struct stat *existing) {
   struct stat made;
-  if (faccessat(AT_FDCWD, path, W_OK, AT_EACCESS) < 0 || fstat(fd, &made) < 0) return errno;
+  if (fstat(fd, &made) < 0) return errno;
   if (made.st_uid != existing->st_uid || made.st_gid != existing->st_gid) return EPERM;
   return fchmod(fd, existing->st_mode & 07777) == 0 ? 0 : errno;
 }
@@ -47,7 +48,7 @@ int create_temporary(const char *path, uint32_t mode, char **temporary_path, int
     if (*fd < 0 && errno == EEXIST) free(*temporary_path);
   } while (*fd < 0 && errno == EEXIST);
   if (*fd < 0) return errno;
-  return is_written_into(mode, &existing) ? preserve_permissions(*fd, path, &existing) : 0;
+  return is_written_into(mode, &existing) ? preserve_permissions(*fd, &existing) : 0;
 }
 
 int open_to_read(const char *path, int *fd, uint64_t *size) {

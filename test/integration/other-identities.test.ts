@@ -46,6 +46,18 @@ test('root leaves nothing in the home of a user, whose builds go on through the 
   assert.equal(await run('find', '.', '-user', '0', '!', '-name', 'a.c', '!', '-name', '0.o'), '')
 })
 
+test('a user’s read-only object is replaced only if the compiler would, also on a hit', { skip }, async (t) => {
+  const run = homeOfUser(t)
+  for (const compiler of ['gcc', 'clang']) {
+    const compile = `${compiler} -c a.c`
+    const outcome = (command: string) =>
+      run(...USER, 'sh', '-c', `rm -f a.o; echo old >a.o; chmod 400 a.o; ${command}; echo $?; cksum a.o`)
+    for (const _ of [1, 2]) await run(...USER, 'sh', '-c', `rm -f a.o; ${HGBUILD} env ${compile}`)
+    assert.match(await run(...USER, HGBUILD, 'env', ...compile.split(' ')), /1 cached/)
+    assert.equal(await outcome(`${HGBUILD} --quiet env ${compile}`), await outcome(compile))
+  }
+})
+
 test('a sudo that keeps HOME opens no wider mesh than the user has', { skip }, async (t) => {
   const run = homeOfUser(t)
   const sudo = ['env', `SUDO_UID=${UID}`]

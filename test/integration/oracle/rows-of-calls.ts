@@ -107,7 +107,7 @@ export const CALL_ROWS = oracleTable(`
   an output in a folder that is not there | gcc clang | -c main.c -o absent/main.o | write-failed
   an output over the source              | gcc clang | -c main.c -o main.c | output-not-a-file
   an output through a link               | gcc clang | -c main.c -o out/link.o | output-not-a-file
-  an output over a read-only file        | gcc clang | -c bare.c -o out/old.o | tree | | before: echo old >out/old.o; chmod 400 out/old.o
+  an output over a read-only file        | gcc clang | -c bare.c -o out/old.o | ${process.getuid?.() === 0 ? 'tree' : 'write-failed'} | | before: echo old >out/old.o; chmod 400 out/old.o
   an output over an executable file      | gcc clang | -c bare.c -o out/old.o | tree | | before: echo old >out/old.o; chmod 711 out/old.o
   under a strict umask                   | gcc clang | -c bare.c -o out/mine.o | tree | | umask=077
   under a loose umask                    | gcc clang | -c bare.c -MD -o out/ours.o | tree | | umask=000
