@@ -34,7 +34,8 @@ const SOURCES = {
   Makefile: `a.o: a.c ; ${CLANG} ${FLAGS.join(' ')} -c -Werror a.c\n`,
 }
 
-const skip = programsMissing(CLANG) || debianMachinesMissing()
+const rootMissing = process.getuid?.() !== 0 && 'without root, the worker in its chroot offers no slots'
+const skip = programsMissing(CLANG) || rootMissing || debianMachinesMissing()
 
 suite('a worker that has another build of the same clang version', { skip }, () => {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'hg-compatible-')))
@@ -77,7 +78,8 @@ suite('a worker that has another build of the same clang version', { skip }, () 
     )
     await compile('--compatible --no-cache', 'main.c') // Starts the probe.
     await flushNodes(client)
-    assert.ok((await compile(REMOTELY, 'main.c')).job.compatible)
+    const first = await compile(REMOTELY, 'main.c')
+    assert.ok(first.job.compatible, JSON.stringify(first))
   })
 
   after(async () => {

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
-import { runCommand } from '../../lab/command.ts'
+import { mustRun, runCommand } from '../../lab/command.ts'
 import { programsMissing } from '../../lab/support.ts'
 import { machineEnvironment, type OracleMesh, startOracleMesh } from '../oracle/oracle-mesh.ts'
 import { BIN, CommandProject, type Rule, waitForNextRun } from './command-project.ts'
@@ -26,6 +26,7 @@ before(async () => {
 })
 after(async () => {
   await mesh?.stop()
+  await mustRun(['chmod', '-R', 'u+rwX', root]) // Only root can empty a read-only directory.
   rmSync(root, { recursive: true, force: true })
 })
 
