@@ -144,11 +144,10 @@ export async function startAgent(basics: NodeBasics, parts: AgentParts) {
   await server.start()
   ifThere(() => rmSync(join(stateDirectory, DEFERRED_NODE_FILE)))
   repeats.start(server.folder)
-  /** Drops the cached information about local files. */
+  /** Drops the cached information about local files. Directory events stay, because running compiles need them to be stored. */
   const forget = () => {
     tools.forget()
     repeats.forget()
-    client.folderEvents?.clear()
   }
   const leaveToLaunchers = () => repeats.leave(parts.builds)
   return { server, ahead, repeatedAt: repeats.usedAt, sampling: verification.totals, forget, leaveToLaunchers }
