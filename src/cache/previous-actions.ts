@@ -53,7 +53,7 @@ export class PreviousActions {
   }
 
   /** Records a hit as the step's latest action. Says what has changed if it was compiled on save, or found by a second key. */
-  explainHit(step: BuildStep, key: string, action: ActionFacts, isFromSave: boolean) {
+  explainHit(step: BuildStep, key: string, action: ActionFacts, isFromSave: boolean): HitChange | undefined {
     const isChanged = this.#secondKeyHits.delete(key) || isFromSave
     const change = isChanged ? missReason(factsOf(this.#actions.get(nameOf(step))), action) : undefined
     this.remember(step, action)
@@ -81,6 +81,8 @@ export class PreviousActions {
     this.#byContent.set(contentName(step, source), read)
   }
 }
+
+type HitChange = { readonly savedChange: MissReason } | { readonly noEffect: MissReason }
 
 type Remembered = ActionFacts | (() => ActionFacts | undefined)
 

@@ -26,7 +26,7 @@ interface CachePlace {
   readonly producer?: Producer
   /** Set if it was compiled ahead. */
   readonly onSave?: boolean
-  /** What had changed, if it was. */
+  /** The change that was compiled on save. */
   readonly savedChange?: MissReason
   /** Set if a second key has led to it: what has changed without effect. */
   readonly noEffect?: MissReason
