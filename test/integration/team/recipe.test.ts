@@ -143,6 +143,20 @@ suite('a team that follows `hg cache share`', {
     })
   }
 
+  test('shares a debug build without a change to its meson.build', async () => {
+    const [first, second] = team.checkOut()
+    const run = async (user: Checkout) => {
+      user.write({ ...SOURCES, 'src/main.cpp': `int unedited;\n${SOURCES['src/main.cpp']}`, [MESON.file]: MESON.text })
+      const printed = await user.run(`${MESON.configure}; ${MESON.share}`)
+      const flags = /-Dcpp_args of meson setup instead: (.*)/.exec(printed)?.[1]
+      assert.ok(flags, printed)
+      return user.run(`rm -r $B; ${MESON.configure}" ${flags}"; hgbuild ${MESON.build}; hg cache flush`)
+    }
+    assert.doesNotMatch(await run(first), /1 cached/)
+    assert.match(await run(second), /1 compile: 1 cached/)
+    await assertBreakpoints(second, await second.run(MESON.share))
+  })
+
   for (const [compiler, options, report] of [
     ['g++', '--coverage', './app; gcov -t $(find . -name "main*.gcda")'],
     ['g++', '--coverage', './app; gcovr -r .. --html-details page.html .; cat page.main*.html'],

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
 import { fields, text } from '../../../base/data/shape.ts'
+import { shellLine } from '../../../base/data/shell-line.ts'
 import { ifThere, namesIn } from '../../../base/files/if-there.ts'
 import { isBelow } from '../../../base/paths/is-below.ts'
 import { projectRoot, systemMarkerFiles } from '../../../execution/privacy/marker.ts'
@@ -26,22 +27,24 @@ export function sharingSetup({ cwd, home, dependencies }: SharingRequest): Shari
   const others = dependencies
     .filter((path) => !own.some(({ directory }) => isBelow(path, directory)))
     .map((directory, at) => ({ directory, name: `${name}/_dependency/${at + 1}` }))
+  // The last match wins, so `deps` must come before `deps2`.
+  const sorted = others.toSorted((one, other) => (one.directory < other.directory ? -1 : 1))
   const mapped = [...own, ...others]
   const neighbours = renamedNeighbours(
     source,
     mapped.map(({ directory }) => directory),
   ).map((path) => path.slice(source.length))
   const options = [
-    // The last match wins, so `deps` must come before `deps2`.
-    ...others
-      .toSorted((one, other) => (one.directory < other.directory ? -1 : 1))
-      .map(({ directory, name }) =>
-        home && isBelow(directory, home)
-          ? system.option(system.home, `${directory.slice(home.length)}=${name}`)
-          : system.option('', `${directory}=${name}`),
-      ),
+    ...sorted.map(({ directory, name }) =>
+      home && isBelow(directory, home)
+        ? system.option(system.home, `${directory.slice(home.length)}=${name}`)
+        : system.option('', `${directory}=${name}`),
+    ),
     ...neighbours.map((path) => system.option(system.source, `${path}=${name}${path}`)),
   ]
+  const flags = [...own, ...sorted, ...neighbours.map((path) => ({ directory: source + path, name: name + path }))]
+    .map(({ directory, name }) => `${directory}=${name}`)
+    .flatMap((map) => [`-fdebug-prefix-map=${map}`, `-fmacro-prefix-map=${map}`])
   const lines = system.lines(name, options)
   const isDone = lines.every((line) => textOf(file).includes(line.trim()))
   return {
@@ -49,7 +52,7 @@ export function sharingSetup({ cwd, home, dependencies }: SharingRequest): Shari
     lines: isDone ? [] : lines,
     mapped,
     notes: [
-      ...(isDone || !system.inclusion ? [] : [`${OWN_FILE} ${system.inclusion}`]),
+      ...(isDone ? [] : [`To leave the project unchanged, ${system.withoutEdit(shellLine(flags, source))}`]),
       ...notesFor(configured?.build ?? source, others.length),
       ...(system === MAKE ? [] : [REAL_PATHS]),
     ],
@@ -70,7 +73,7 @@ export function mappedName(source: string): string {
 /** The generated build files spell paths as they were typed, and a result whose inputs lie behind a link does not move. */
 const REAL_PATHS = 'If a symbolic link leads to your checkout, enter it with `cd -P` before you configure and build.'
 
-const OWN_FILE = 'To leave the project unchanged, save the lines in a file of your own, and'
+const OWN_FILE = 'save the lines in a file of your own, and'
 
 function notesFor(build: string, dependencies: number): readonly string[] {
   return [
@@ -113,8 +116,8 @@ function holdsSources(directory: string, depth: number): boolean {
 interface BuildSystem {
   readonly files: readonly string[]
   readonly where: string
-  /** How a build reads the lines from a file outside the project, if it can. */
-  readonly inclusion?: string
+  /** How to get the same maps without an edit of the project. `flags` are their options for this checkout. */
+  withoutEdit(flags: string): string
   /** The home directory and the checkout, as expressions inside an option. */
   readonly home: string
   readonly source: string
@@ -130,7 +133,7 @@ interface BuildSystem {
 const CMAKE: BuildSystem = {
   files: ['CMakeLists.txt'],
   where: 'after project()',
-  inclusion: 'configure with -DCMAKE_PROJECT_INCLUDE=FILE',
+  withoutEdit: () => `${OWN_FILE} configure with -DCMAKE_PROJECT_INCLUDE=FILE`,
   home: '$ENV{HOME}',
   source: `\${CMAKE_SOURCE_DIR}`,
   option: (expression, text) => `"${expression}${text.replace(/["\\$;]/g, '\\$&')}"`,
@@ -160,6 +163,7 @@ const CMAKE: BuildSystem = {
 const MESON: BuildSystem = {
   files: ['meson.build'],
   where: 'after project()',
+  withoutEdit: (flags) => `add these options to -Dc_args and -Dcpp_args of meson setup instead: ${flags}`,
   home: "' + import('fs').expanduser('~') + '",
   source: "' + meson.current_source_dir() + '",
   option: (expression, text) => `'${expression}${text.replace(/['\\]/g, '\\$&')}'`,
@@ -181,7 +185,7 @@ const bothOptions = (map: string) => `'-fdebug-prefix-map=${map}' '-fmacro-prefi
 const MAKE: BuildSystem = {
   files: ['GNUmakefile', 'makefile', 'Makefile'],
   where: 'at the end',
-  inclusion: 'run make with `-f Makefile -f FILE`',
+  withoutEdit: () => `${OWN_FILE} run make with \`-f Makefile -f FILE\``,
   home: '$(HOME)',
   source: '$(CURDIR)',
   option: (expression, text) =>
