@@ -93,8 +93,8 @@ export const UNCACHED: Readonly<Record<UncachedReason, Explained>> = {
   },
   'reports-times': { why: 'it reports how long it took', remedy: 'Ask for that report only when you need it.' },
   'no-room': {
-    why: 'the disk or the cache has no room for it',
-    remedy: 'Free some disk space, or increase `--cache-size`.',
+    why: 'the cache has no room for it, or could not be written',
+    remedy: 'Check the disk’s free space and the cache’s permissions, or increase `--cache-size`.',
   },
   unproven: { why: 'it was not certain that the result depends only on the inputs that are known', remedy: NEXT_TIME },
 }

@@ -120,7 +120,7 @@ export class BlobStore {
   }
 
   /**
-   * The blob's read-only file, relative to `folder`, which exists as long as the blob is held. Undefined if it is
+   * The blob's file, relative to `folder`, which exists as long as the blob is held. Undefined if it is
    * missing or corrupt; a corrupt blob is dropped. It is verified once per node run, and again if its stamp changes.
    */
   file(digest: BlobDigest): string | undefined {

@@ -3,6 +3,7 @@ import { crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import { sha256 } from '../../base/data/digest.ts'
 import { ifThere, withFile } from '../../base/files/if-there.ts'
 import { COMPRESS_OPTIONS, DECOMPRESS_OPTIONS } from '../../protocols/compression.ts'
+import { FILE_MODE } from './disk.ts'
 
 // These functions run in a thread pool. They compress or decompress the outputs of many results, and read or write their files.
 
@@ -45,7 +46,7 @@ function writeOutputs(packed: Uint8Array, outputs: PackedOutputs['outputs']): re
     verify(content, digest)
     if (file !== undefined) {
       writeFileSync(file, content, { flag: 'wx' })
-      chmodSync(file, 0o444)
+      chmodSync(file, FILE_MODE)
     }
     return crc32(content)
   })

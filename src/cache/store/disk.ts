@@ -1,6 +1,12 @@
 import { HybridgridError } from '../../base/errors.ts'
 import type { Inode } from '../../base/files/inodes.ts'
 
+/**
+ * Sandboxes read blobs under other user IDs; the state directory itself is private to its owner. On Windows the files
+ * stay writable, because a read-only one cannot be replaced there.
+ */
+export const FILE_MODE = process.platform === 'win32' ? 0o644 : 0o444
+
 /** The `stat` fields of a regular file that the cache uses. */
 export interface DiskStat {
   readonly bytes: number
@@ -29,7 +35,7 @@ export interface Disk {
   readNow(path: string, maxBytes: number): Uint8Array | undefined
   /** Reads a whole file. Undefined if it exceeds `maxBytes`. */
   read(path: string, maxBytes: number): Promise<Uint8Array | undefined>
-  /** Creates a world-readable, read-only file. Fails if it exists. A failure may leave a partial file. */
+  /** Creates a file with `FILE_MODE`. Fails if it exists. A failure may leave a partial file. */
   write(path: string, bytes: Uint8Array): Promise<void>
   /** Renames atomically, replacing any existing file. */
   rename(from: string, to: string): Promise<void>

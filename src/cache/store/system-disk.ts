@@ -27,7 +27,7 @@ import {
   CACHE_WRITE_NOW_MAX_BYTES,
   DISK_RESERVE_BYTES,
 } from '../../base/limits/cache-limits.ts'
-import { type Disk, DiskError } from './disk.ts'
+import { type Disk, DiskError, FILE_MODE } from './disk.ts'
 
 // Promisified callbacks, because the file handles of `fs/promises` cost twice as much per file.
 const closing = promisify(close)
@@ -35,8 +35,6 @@ const opening = promisify(open)
 const reading = promisify(read)
 const writing = promisify(write)
 
-/** Sandboxes read blobs under other user IDs. The state directory itself is private to its owner. */
-const FILE_MODE = 0o444
 const FOLDER_MODE = 0o755
 const NEW_FILE = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL
 const FULL_ERRNOS: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT'])

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { copyFileSync, globSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { copyFileSync, globSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { agentAddress } from '../../../src/base/launcher/agent-address.ts'
@@ -70,6 +70,9 @@ test('a Windows machine builds with another one, and finds results again', { ski
   await windows.flush('client')
   assert.match(await build(), /^4 compiles: 3 cached/)
   assert.deepEqual(taken(), objects)
+  // Unlike Wine, Windows refuses to replace a read-only file.
+  const cached = globSync(join(windows.work, '../home/client/cache/**')).map((path) => statSync(path))
+  assert.deepEqual(new Set(cached.filter((stat) => stat.isFile()).map(({ mode }) => mode & 0o200)), new Set([0o200]))
 
   const [ar = ''] = globSync('home/*-compilers/path-*/X/bin/*-mingw32-ar.exe', { cwd: join(windows.work, '..') })
   const beside = await windows.run(`X:\\${ar.replaceAll('/', '\\')} --version`)
