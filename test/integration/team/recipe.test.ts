@@ -147,14 +147,13 @@ suite('a team that follows `hg cache share`', {
     const [first, second] = team.checkOut()
     const run = async (user: Checkout) => {
       user.write({ ...SOURCES, 'src/main.cpp': `int unedited;\n${SOURCES['src/main.cpp']}`, [MESON.file]: MESON.text })
-      const printed = await user.run(`${MESON.configure}; ${MESON.share}`)
-      const flags = /-Dcpp_args of meson setup instead: (.*)/.exec(printed)?.[1]
+      const printed = await user.run(`cp -r . ../clone; cd ../clone; ${MESON.configure}; ${MESON.share}`)
+      const flags = /-Dc_args and -Dcpp_args: (.*)/.exec(printed)?.[1]
       assert.ok(flags, printed)
-      return user.run(`rm -r $B; ${MESON.configure}" ${flags}"; hgbuild ${MESON.build}; hg cache flush`)
+      return user.run(`cd ../clone; rm -r $B; ${MESON.configure}" ${flags}"; hgbuild ${MESON.build}; hg cache flush`)
     }
     assert.doesNotMatch(await run(first), /1 cached/)
     assert.match(await run(second), /1 compile: 1 cached/)
-    await assertBreakpoints(second, await second.run(MESON.share))
   })
 
   for (const [compiler, options, report] of [

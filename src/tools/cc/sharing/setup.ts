@@ -163,7 +163,7 @@ const CMAKE: BuildSystem = {
 const MESON: BuildSystem = {
   files: ['meson.build'],
   where: 'after project()',
-  withoutEdit: (flags) => `add these options to -Dc_args and -Dcpp_args of meson setup instead: ${flags}`,
+  withoutEdit: (flags) => `give every clone the same name, and add these to -Dc_args and -Dcpp_args: ${flags}`,
   home: "' + import('fs').expanduser('~') + '",
   source: "' + meson.current_source_dir() + '",
   option: (expression, text) => `'${expression}${text.replace(/['\\]/g, '\\$&')}'`,
