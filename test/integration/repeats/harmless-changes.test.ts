@@ -5,7 +5,7 @@ import { sha256 } from '../../../src/base/data/digest.ts'
 import { refusing } from '../../lab/container.ts'
 import { assertRecordsSurvive, MAKEFILE_OF_OBJECTS, OBJECTS } from '../../lab/harmless-changes.ts'
 import { flushNodes, nodeListens } from '../../lab/nodes.ts'
-import { namespacesMissing, programsMissing } from '../../lab/support.ts'
+import { labMissing, programsMissing } from '../../lab/support.ts'
 import { seeds } from '../../unit/tools/seeds.ts'
 import { RepeatFolder, UNCHECKED } from './repeat-folder.ts'
 
@@ -70,7 +70,7 @@ test("clang-tidy's records survive a harmless variable, but not one that names a
 })
 
 test('records survive a new container, unless a file differs there', {
-  skip: skip || namespacesMissing(),
+  skip: skip || labMissing(),
 }, async (t) => {
   const sources = { 'image/a.c': 'int a = 1;\n', 'image/b.c': 'int b = 1;\n', 'image/c.c': 'int c = 1;\n' }
   const folder = new RepeatFolder(t, sources, UNCHECKED)
