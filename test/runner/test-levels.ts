@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { RUNS_SLOW_TESTS } from '../lab/slow-tests.ts'
-import { namespacesMissing } from '../lab/support.ts'
+import { labMissing, namespacesMissing } from '../lab/support.ts'
 import { amongNewestCompilers } from '../setup/newest-compilers.ts'
 
 /** One part of the tests. */
@@ -115,10 +115,10 @@ function filesOf(...folders: readonly string[]): readonly Command[] {
   return files.map((file) => ({ title: file, argv: () => [...NODE_TEST, file] }))
 }
 
-/** As with sixteen cores and large inode numbers: see test/lab/large-machine.ts. */
+/** As with sixteen cores and large inode numbers: see test/lab/large-machine.ts. Its mounts need root. */
 function onLargeMachine(file: string, options: readonly string[], variables: readonly string[] = []): Command {
   const argv = ['unshare', '--mount', 'env', 'HG_LARGE_MACHINE=1', ...variables, ...NODE_TEST, ...options, file]
-  return { title: `${file} on a large machine`, argv: () => argv }
+  return { title: `${file} on a large machine`, argv: () => (labMissing() ? undefined : argv) }
 }
 
 /** In the small Debian that has them. */
