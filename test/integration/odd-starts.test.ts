@@ -5,6 +5,7 @@ import { chmodSync, chownSync, mkdirSync, mkdtempSync, realpathSync, rmSync, wri
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type TestContext, test } from 'node:test'
+import { runCommand } from '../lab/command.ts'
 import { flushNodes, nodeListens } from '../lab/nodes.ts'
 import { machineEnvironment } from './oracle/oracle-mesh.ts'
 import { undo } from './undo.ts'
@@ -69,4 +70,20 @@ test('a node keeps running if its messages go to a full disk', withFullDevice, a
   await flushNodes(env.HG_HOME)
   node.kill('SIGTERM')
   assert.deepEqual(await ended, [0, null])
+})
+
+test('a node starts its threads although the name of a variable is empty, or is not UTF-8', onlyLinux, async (t) => {
+  const { folder, env } = aFolder(t)
+  writeFileSync(join(folder, 'a.c'), 'int a;\n')
+  // The shell in bin/hg may drop such variables. A node that `hgbuild` starts does not pass through it.
+  const script = `exec env =1 "$(printf 'caf\\351')=1" "$@" node start`
+  const node = spawn('/bin/sh', ['-c', script, 'sh', process.execPath, join(HG, '../../dist/hg.js')], { env })
+  undo(t, () => node.kill('SIGKILL'))
+  const ended = once(node, 'exit')
+  await nodeListens(env.HG_HOME)
+  // Another thread hashes the large files of a new compiler.
+  const { stderr } = await runCommand([`${HG}build`, '-v', 'gcc', '-c', 'a.c'], { cwd: folder, env })
+  node.kill('SIGTERM')
+  assert.deepEqual(await ended, [0, null])
+  assert.match(stderr, /^\[local no-peers\]/)
 })

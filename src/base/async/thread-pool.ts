@@ -12,7 +12,8 @@ export class ThreadPool<Tasks extends Record<keyof Tasks, (task: never) => unkno
   #pool: Promise<Tinypool> | undefined
 
   constructor(options: Options & { readonly filename: string }) {
-    this.#options = { minThreads: 0, ...options }
+    // Node crashes when it copies a variable into a thread and the name is empty or not UTF-8. No task reads any.
+    this.#options = { minThreads: 0, env: {}, ...options }
   }
 
   async run<Name extends keyof Tasks & string>(

@@ -46,8 +46,8 @@ export function commandOf(pid: number): readonly string[] | undefined {
 
 /** The initial environment of one of this user's processes; empty if the system does not expose it. */
 export function environmentOf(pid: number): NodeJS.ProcessEnv {
-  const lines = ifThere(() => readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')) ?? []
-  return Object.fromEntries(lines.map((line) => [line.split('=', 1)[0] ?? '', line.slice(line.indexOf('=') + 1)]))
+  const block = ifThere(() => readFileSync(`/proc/${pid}/environ`, 'utf8')) ?? ''
+  return Object.fromEntries(block.matchAll(/(?<=^|\0)([^=\0]+)=([^\0]*)/g).map(([, name, value]) => [name, value]))
 }
 
 /** Whether a process has our user and our view of the file system: containers reuse paths for other directories. Linux only. */

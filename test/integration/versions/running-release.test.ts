@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { cpSync, globSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, suite, test } from 'node:test'
 import { packageVersion } from '../../../src/cli/package-folder.ts'
@@ -20,7 +20,7 @@ suite(`the programs of ${LAST_RELEASE.version} beside this version`, { skip: rel
   after(() => rmSync(released, { recursive: true, force: true, maxRetries: 3 }))
 
   test('a node that somebody has started', async (t) => {
-    const project = new SmallProject(t)
+    const project = new SmallProject(t, { NOTE: 'café=1\nsecond line', EMPTY: '' })
     const [old, present] = [installed(released, project), installed(PRESENT, project)]
     await old.start('--name', 'old', '--slots', '3', '--no-sampling', '--safe-options=-fone;-ftwo')
     const { id, pid } = await old.json('node status')
@@ -51,18 +51,28 @@ suite(`the programs of ${LAST_RELEASE.version} beside this version`, { skip: rel
       rmSync(config)
       assert.equal((await present.json('node status')).pid, pid)
     })
-    await t.test('is replaced by `hg node restart`, and keeps its options', async () => {
+    await t.test('is replaced by `hg node restart`, and keeps its options and variables', async () => {
       const settings = async (program: Installed) => {
         const all: readonly { name: string; running?: { value: unknown } }[] = (await program.json('config list'))
           .settings
         const given = ['name', 'slots', 'sampling', 'safe-options', 'mdns', 'port']
         return given.map((key) => all.find(({ name }) => name === key)?.running?.value)
       }
-      const before = await settings(old)
+      const [before, variablesBefore] = [await settings(old), variablesOf(pid)]
       assert.equal(await present.run('hg node restart'), `node old has restarted, with version ${packageVersion}\n`)
       assert.deepEqual(await settings(present), before)
-      assert.equal((await present.json('node status')).id, id)
+      const successor = await present.json('node status')
+      assert.equal(successor.id, id)
+      assert.deepEqual(variablesOf(successor.pid), variablesBefore)
       assert.doesNotMatch(await present.run('hg peers'), /runs version/)
+    })
+    await t.test('has a successor that compiles and caches', async () => {
+      const successor = (await present.json('node status')).pid
+      for (const outcome of [/1 compile: 1 here/, /1 compile: 1 cached/]) {
+        assert.match(await present.run('hgbuild make a.o'), outcome)
+        await assertPlainObject(present)
+      }
+      assert.equal((await present.json('node status')).pid, successor)
     })
   })
 
@@ -126,6 +136,12 @@ suite(`the programs of ${LAST_RELEASE.version} beside this version`, { skip: rel
     assert.equal(await jobsAfterCompile(), 1)
   })
 })
+
+/** The environment of a node, except for the path of its installation. */
+function variablesOf(pid: number): readonly string[] {
+  const variables = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
+  return variables.filter((variable) => !variable.startsWith('HG_PACKAGE=')).sort()
+}
 
 async function assertPlainObject({ project, object }: Installed): Promise<void> {
   await project.run('gcc', '-c', 'a.c', '-o', 'plain.o')
